@@ -23,6 +23,11 @@ public record Refusal(String outcome) {
         return new MusterException(ErrorCode.FAILED_PRECONDITION, message(why));
     }
 
+    /** It may succeed soon, so clients retry it. */
+    public MusterException retry(String why) {
+        return new MusterException(ErrorCode.OVERLOADED, message(why));
+    }
+
     public void throwInvalid(String why) {
         throw invalid(why);
     }

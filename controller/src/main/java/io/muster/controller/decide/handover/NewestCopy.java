@@ -152,6 +152,9 @@ final class NewestCopy {
                             && image.removedBroker(id).isEmpty())
                     .forEach(missing::add);
         }
+        if (missing.isEmpty() && reports.mayLackBrokers()) {
+            return "the controller has just started, and further brokers may still register";
+        }
         return missing.isEmpty() ? "" : "no report from " + Sentences.brokers(missing);
     }
 
@@ -181,12 +184,7 @@ final class NewestCopy {
         }
         int replicas = state.resource().replicationFactor();
         int copiesOfEachWrite = state.resource().isReplicated() ? state.minReady() : 1;
-        if (replicas - found >= copiesOfEachWrite) {
-            return "only " + found + " of its " + replicas + " copies were found";
-        }
-        // These copies may be leftovers of a move to a broker that joined after the backup.
-        return reports.mayLackBrokers()
-                ? "the controller has just started, and further brokers may still register"
-                : "";
+        boolean areTooFew = replicas - found >= copiesOfEachWrite;
+        return areTooFew ? "only " + found + " of its " + replicas + " copies were found" : "";
     }
 }

@@ -1,6 +1,7 @@
 package io.muster.controller.decide.handover;
 
 import io.muster.controller.decide.DecisionContext;
+import io.muster.controller.decide.Refusal;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.placement.Blocker;
 import io.muster.log.v1.Record;
@@ -10,7 +11,6 @@ import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.resource.Resource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /** Chooses the copies that the partitions of a resource continue from when it is resumed after a restore. Not thread-safe; lives for one decision. */
 public final class ResumeChoices {
@@ -20,6 +20,7 @@ public final class ResumeChoices {
     private final PartitionTransitions transitions;
     private final List<String> lines = new ArrayList<>();
     private final List<String> doubts = new ArrayList<>();
+    private final boolean mayLackBrokers;
     private int count;
     private int doubtful;
     private int waiting;
@@ -27,6 +28,7 @@ public final class ResumeChoices {
 
     public ResumeChoices(MetadataImage image, DecisionContext context, Resource resource) {
         transitions = new PartitionTransitions(image, context);
+        mayLackBrokers = context.copies().mayLackBrokers();
         boolean isRestored = Generation.of(resource.id()) < Generation.of(image.nextOffset());
         for (int p = 0; isRestored && p < resource.partitions(); p++) {
             PartitionState state = image.partitionAt(resource.slotOf(p));
@@ -73,15 +75,15 @@ public final class ResumeChoices {
         }
     }
 
-    /** Why the choices may lose acknowledged writes, and what to do; empty if they cannot. */
-    public Optional<String> objection() {
-        return doubtful == 0
-                ? Optional.empty()
-                : Optional.of(
-                        "the quorum was restored or recovered, and the newest copy is unknown for "
-                                + Sentences.some(doubts, doubtful)
-                                + ". Start all brokers and retry, or name the copy with 'muster partitions elect PARTITION --unclean --to BROKER'."
-                                + " If a broker is permanently gone, 'muster resources resume --accept-loss' continues from the best reported copies; add '--dry-run' to list them");
+    /** Refuses the resume if the choices may lose acknowledged writes. Clients retry while brokers may still register. */
+    public void requireNoDoubt(Refusal refusal) {
+        if (doubtful > 0) {
+            String why = "the quorum was restored or recovered, and the newest copy is unknown for "
+                    + Sentences.some(doubts, doubtful)
+                    + ". Start all brokers and retry, or name the copy with 'muster partitions elect PARTITION --unclean --to BROKER'."
+                    + " If a broker is permanently gone, 'muster resources resume --accept-loss' continues from the best reported copies; add '--dry-run' to list them";
+            throw mayLackBrokers ? refusal.retry(why) : refusal.conflict(why);
+        }
     }
 
     /** One line for each partition. */

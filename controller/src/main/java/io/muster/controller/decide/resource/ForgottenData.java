@@ -3,8 +3,6 @@ package io.muster.controller.decide.resource;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.Refusal;
 import io.muster.controller.decide.Sentences;
-import io.muster.error.ErrorCode;
-import io.muster.error.MusterException;
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
@@ -19,7 +17,7 @@ final class ForgottenData {
 
     /**
      * @param from the number of the first new partition
-     * @throws MusterException FAILED_PRECONDITION if a running broker has such data; OVERLOADED until the brokers that may have it report
+     * @throws io.muster.error.MusterException FAILED_PRECONDITION if a running broker has such data; OVERLOADED until all have reported
      */
     static void check(MetadataImage image, DecisionContext context, Resource resource, int from, Refusal refusal) {
         if (!resource.isDurable()) {
@@ -42,10 +40,8 @@ final class ForgottenData {
                             + "; stop each of these brokers, move that data away, and start it again");
         }
         if (!awaited.isEmpty()) {
-            throw new MusterException(
-                    ErrorCode.OVERLOADED,
-                    refusal.message("data that the metadata has lost may be on " + Sentences.brokers(awaited)
-                            + "; retry when each has started, or remove it with 'muster brokers remove'"));
+            throw refusal.retry("data that the metadata has lost may be on " + Sentences.brokers(awaited)
+                    + "; retry when each has started, or remove it with 'muster brokers remove'");
         }
     }
 

@@ -130,7 +130,9 @@ public record SetPolicy(AlterResourceRequest request) implements AdminCommand<Cr
 
     /** The policy changes with the last piece, so the resource stays paused until every choice is in the log. */
     private Decision<CreateResourceReply> withChoices(Decision<CreateResourceReply> resume, ResumeChoices choices) {
-        choices.objection().filter(objection -> !request.getAcceptLoss()).ifPresent(refusal()::throwConflict);
+        if (!request.getAcceptLoss()) {
+            choices.requireNoDoubt(refusal());
+        }
         if (choices.lines().isEmpty()) {
             return resume;
         }

@@ -8,6 +8,8 @@ import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.PieceLimits;
 import io.muster.controller.decide.request.AdminChange;
 import io.muster.controller.decide.resource.AlterResource;
+import io.muster.error.ErrorCode;
+import io.muster.error.MusterException;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.HandledResources;
 import io.muster.rpc.v1.AlterResourceRequest;
@@ -182,6 +184,23 @@ class ResumeAfterRestoreTest {
         assertRefused(c, "no report from broker 9");
         reports.saw(spare, 60, true);
         assertThat(resume(c)).isEqualTo(spare);
+    }
+
+    @Test
+    void aNewControllerWaitsForUnknownBrokersBecauseAllKnownOnesMayHaveBeenCutOff() {
+        DurableCluster c = new DurableCluster(2, 1, 2);
+        FakeReports reports = restore(c);
+        reports.saw(1, 40, false);
+        reports.saw(2, 60, true);
+        reports.isNewController = true;
+
+        assertThatThrownBy(() -> c.pause(false))
+                .hasMessageContaining("further brokers may still register")
+                .isInstanceOfSatisfying(
+                        MusterException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.OVERLOADED));
+
+        reports.isNewController = false;
+        assertThat(resume(c)).isEqualTo(2);
     }
 
     @Test
