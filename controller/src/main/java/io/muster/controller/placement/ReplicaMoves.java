@@ -34,9 +34,7 @@ final class ReplicaMoves {
         boolean hasRoom();
 
         /** False for a broker that is to get no replica now, although the rules allow it. */
-        default boolean accepts(int broker) {
-            return true;
-        }
+        boolean accepts(int broker);
 
         /** {@code to} takes the replica of {@code from}, or a missing one for {@link #NOBODY}. False if the move must wait. */
         boolean move(ReplicaTable table, int partition, int from, int to);
