@@ -37,8 +37,9 @@ final class NewestCopy {
      * @param broker {@link PartitionState#NONE} if no replica responds, or the best one cannot be run
      * @param basis why this one, a clause
      * @param doubt why a newer copy may exist, a clause; empty if the reports rule that out
+     * @param isEarly a broker that the backup does not list may still register with a newer copy
      */
-    record Choice(int broker, String basis, String doubt) {}
+    record Choice(int broker, String basis, String doubt, boolean isEarly) {}
 
     private final MetadataImage image;
     private final BrokerIndex brokers;
@@ -90,12 +91,13 @@ final class NewestCopy {
         String doubt = missingReports(state, all);
         if (best == null || !brokers.handlesById(best.broker(), state.resource())) {
             String basis = best == null ? "no replica responds" : "broker " + best.broker() + " cannot run its copy";
-            return new Choice(NONE, basis, doubt.isEmpty() ? basis : doubt);
+            return new Choice(NONE, basis, doubt.isEmpty() ? basis : doubt, false);
         }
         return new Choice(
                 best.broker(),
                 all.stream().map(ReportedCopy::describe).collect(Collectors.joining(", ")),
-                doubt.isEmpty() ? doubt(state, holders, best, byPosition) : doubt);
+                doubt.isEmpty() ? doubt(state, holders, best, byPosition) : doubt,
+                reports.mayLackBrokers());
     }
 
     /**
@@ -151,9 +153,6 @@ final class NewestCopy {
                     .filter(id -> image.broker(id).isEmpty()
                             && image.removedBroker(id).isEmpty())
                     .forEach(missing::add);
-        }
-        if (missing.isEmpty() && reports.mayLackBrokers()) {
-            return "the controller has just started, and further brokers may still register";
         }
         return missing.isEmpty() ? "" : "no report from " + Sentences.brokers(missing);
     }

@@ -20,15 +20,14 @@ public final class ResumeChoices {
     private final PartitionTransitions transitions;
     private final List<String> lines = new ArrayList<>();
     private final List<String> doubts = new ArrayList<>();
-    private final boolean mayLackBrokers;
     private int count;
     private int doubtful;
     private int waiting;
     private boolean hasRest;
+    private boolean awaitsBrokers;
 
     public ResumeChoices(MetadataImage image, DecisionContext context, Resource resource) {
         transitions = new PartitionTransitions(image, context);
-        mayLackBrokers = context.copies().mayLackBrokers();
         boolean isRestored = Generation.of(resource.id()) < Generation.of(image.nextOffset());
         for (int p = 0; isRestored && p < resource.partitions(); p++) {
             PartitionState state = image.partitionAt(resource.slotOf(p));
@@ -50,6 +49,7 @@ public final class ResumeChoices {
     private void choose(PartitionState state) {
         NewestCopy.Choice choice = transitions.newestCopy().afterRestore(state);
         boolean isDoubtful = !choice.doubt().isEmpty();
+        awaitsBrokers |= !isDoubtful && choice.isEarly();
         if (isDoubtful && doubtful++ < DOUBTS_NAMED) {
             doubts.add(state.name() + " (" + choice.doubt() + ")");
         }
@@ -75,14 +75,16 @@ public final class ResumeChoices {
         }
     }
 
-    /** Refuses the resume if the choices may lose acknowledged writes. Clients retry while brokers may still register. */
-    public void requireNoDoubt(Refusal refusal) {
-        if (doubtful > 0) {
-            String why = "the quorum was restored or recovered, and the newest copy is unknown for "
-                    + Sentences.some(doubts, doubtful)
-                    + ". Start all brokers and retry, or name the copy with 'muster partitions elect PARTITION --unclean --to BROKER'."
-                    + " If a broker is permanently gone, 'muster resources resume --accept-loss' continues from the best reported copies; add '--dry-run' to list them";
-            throw mayLackBrokers ? refusal.retry(why) : refusal.conflict(why);
+    /** Refuses a resume that may lose acknowledged writes without consent, or that is too early to know. */
+    public void check(boolean acceptsLoss, Refusal refusal) {
+        if (doubtful > 0 && !acceptsLoss) {
+            throw refusal.conflict(
+                    "the quorum was restored or recovered, and the newest copy is unknown for "
+                            + Sentences.some(doubts, doubtful)
+                            + ". Start all brokers and retry, or name the copy with 'muster partitions elect PARTITION --unclean --to BROKER'."
+                            + " If a broker is permanently gone, 'muster resources resume --accept-loss' continues from the best reported copies; add '--dry-run' to list them");
+        } else if (awaitsBrokers) {
+            throw refusal.retry("further brokers may still register for one session timeout after an election; retry");
         }
     }
 

@@ -130,9 +130,7 @@ public record SetPolicy(AlterResourceRequest request) implements AdminCommand<Cr
 
     /** The policy changes with the last piece, so the resource stays paused until every choice is in the log. */
     private Decision<CreateResourceReply> withChoices(Decision<CreateResourceReply> resume, ResumeChoices choices) {
-        if (!request.getAcceptLoss()) {
-            choices.requireNoDoubt(refusal());
-        }
+        choices.check(request.getAcceptLoss(), refusal());
         if (choices.lines().isEmpty()) {
             return resume;
         }

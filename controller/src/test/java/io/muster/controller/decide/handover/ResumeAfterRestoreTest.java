@@ -198,9 +198,22 @@ class ResumeAfterRestoreTest {
                 .hasMessageContaining("further brokers may still register")
                 .isInstanceOfSatisfying(
                         MusterException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.OVERLOADED));
+        assertThatThrownBy(() -> c.alter(
+                        AlterResourceRequest.newBuilder().setPaused(false).setAcceptLoss(true)))
+                .hasMessageContaining("further brokers may still register");
 
         reports.isNewController = false;
         assertThat(resume(c)).isEqualTo(2);
+    }
+
+    @Test
+    void aNewControllerNamesARealDoubtAtOnce() {
+        DurableCluster c = new DurableCluster(2, 1, 2);
+        FakeReports reports = restore(c);
+        reports.has(Presence.ABSENT, 1, 2);
+        reports.isNewController = true;
+
+        assertRefused(c, "no broker reports data of it");
     }
 
     @Test
@@ -212,7 +225,7 @@ class ResumeAfterRestoreTest {
         assertRefused(c, "without declaring");
         reports.undeclared.clear();
         reports.isNewController = true;
-        assertRefused(c, "further brokers may still register");
+        assertThatThrownBy(() -> c.pause(false)).hasMessageContaining("further brokers may still register");
         reports.isNewController = false;
         assertThat(resume(c)).isEqualTo(c.at(0).replica(0));
     }
