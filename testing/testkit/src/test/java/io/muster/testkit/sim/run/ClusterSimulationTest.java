@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ClusterSimulationTest {
     private static final int DEFAULT_TIER_SEEDS = 1;
     private static final int LAST_GATE_SEED = 31;
-    private static final int LAST_SEED = Integer.getInteger("muster.simulation.seeds", 200);
+    private static final int LAST_SEED = Integer.getInteger("muster.simulation.seeds", 300);
     private static final Duration EACH = Duration.ofMinutes(6);
     private static final int THREADS = 2;
 
