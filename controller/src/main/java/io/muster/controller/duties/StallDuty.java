@@ -5,6 +5,7 @@ import io.muster.controller.observed.Observation;
 import io.muster.controller.observed.ObservedStatus;
 import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.CopyReports;
+import io.muster.controller.placement.Evidence;
 import io.muster.controller.placement.ReplacementDelay;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
@@ -25,7 +26,10 @@ final class StallDuty {
     }
 
     void follow(Applied applied, long nowNs) {
-        observed.recentFailures().follow(applied, nowNs);
+        MetadataImage image = applied.after();
+        if (image.sets().unsettledCount() > 0) {
+            observed.recentFailures().follow(applied.delta(), brokers(image, image.clockMs()), nowNs);
+        }
     }
 
     void run(MetadataImage committed, long nowNs, long clockMs) {
@@ -33,21 +37,18 @@ final class StallDuty {
             return;
         }
         nextNs = nowNs + INTERVAL_NS;
-        DutySettings now = settings.get();
-        ReplacementDelay delay = now.limits().replacementDelay();
         Observation observation = observed.observe(committed, nowNs, clockMs);
-        // Without the fencing hold: a repair that it delays is still a repair.
-        BrokerIndex brokers = DecisionContext.at(clockMs)
-                .withLimits(now.limits())
-                .withReports(observation, CopyReports.ASSUMED)
-                .brokers(committed);
-        observed.recentFailures()
-                .sample(
-                        observation,
-                        brokers,
-                        resource -> delay.of(resource).ms(),
-                        now.parking().windowMs(),
-                        nowNs);
+        ReplacementDelay delay = settings.get().limits().replacementDelay();
+        long windowMs = settings.get().parking().windowMs();
+        observed.recentFailures().sample(observation, brokers(committed, clockMs), delay, windowMs, nowNs);
+    }
+
+    /** Without the fencing hold: a repair that it delays is still a repair. */
+    private BrokerIndex brokers(MetadataImage image, long clockMs) {
+        return DecisionContext.at(clockMs)
+                .withLimits(settings.get().limits())
+                .withReports(Evidence.assuming(observed.recentFailures().current()), CopyReports.ASSUMED)
+                .brokers(image);
     }
 
     long nextNs(MetadataImage committed) {

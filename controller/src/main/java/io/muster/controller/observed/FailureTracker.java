@@ -2,13 +2,12 @@ package io.muster.controller.observed;
 
 import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.RecentFailures;
+import io.muster.controller.placement.ReplacementDelay;
 import io.muster.controller.placement.ReplicaId;
-import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.ImageDelta;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
-import io.muster.metadata.image.resource.Resource;
 import io.muster.rpc.v1.LeadReport;
 import io.muster.rpc.v1.NeverServed;
 import io.muster.rpc.v1.PartitionRefs;
@@ -19,7 +18,6 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
@@ -113,13 +111,11 @@ public final class FailureTracker {
         }
     }
 
-    public void follow(Applied applied, long nowNs) {
-        if (applied.after().sets().unsettledCount() > 0) {
-            for (ImageDelta.PartitionChange change : applied.delta().partitions()) {
-                PartitionState after = change.after();
-                if (after != null && after.addingMask() != 0) {
-                    replicas.watchTargets(after, nowNs);
-                }
+    public void follow(ImageDelta delta, BrokerIndex brokers, long nowNs) {
+        for (ImageDelta.PartitionChange change : delta.partitions()) {
+            PartitionState after = change.after();
+            if (after != null && after.addingMask() != 0) {
+                replicas.watchTargets(after, brokers, nowNs);
             }
         }
     }
@@ -142,20 +138,15 @@ public final class FailureTracker {
      * Judges the progress of replicas, and forgets old failures.
      *
      * @param brokers with their absences and the recent failures
-     * @param delayMs the replacement delay of each resource
      * @param longestAvoidanceMs the cap on the time for which a broker is avoided
      */
     public void sample(
-            Observation observation,
-            BrokerIndex brokers,
-            ToLongFunction<Resource> delayMs,
-            long longestAvoidanceMs,
-            long nowNs) {
+            Observation observation, BrokerIndex brokers, ReplacementDelay delay, long longestAvoidanceMs, long nowNs) {
         avoided.limitTo(TimeUnit.MILLISECONDS.toNanos(longestAvoidanceMs));
         absorb(observation.image(), nowNs);
         boolean isPruned = leads.prune(
                 observation, avoided.firstPeriodNs(), TimeUnit.MILLISECONDS.toNanos(longestAvoidanceMs), nowNs);
-        Map<ReplicaId, RecentFailures.Stall> stalls = replicas.sample(observation, brokers, delayMs, nowNs);
+        Map<ReplicaId, RecentFailures.Stall> stalls = replicas.sample(observation, brokers, delay, nowNs);
         avoided.updateTrials(id -> replicas.hasUnprovenCopy(id) || hasUnprovenLeader(observation, id), nowNs);
         publish(observation.image(), stalls, retries.choose(observation, brokers), isPruned, nowNs);
     }

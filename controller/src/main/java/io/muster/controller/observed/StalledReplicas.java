@@ -6,12 +6,12 @@ import io.muster.controller.placement.Blocker;
 import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.MovePriority;
 import io.muster.controller.placement.RecentFailures.Stall;
+import io.muster.controller.placement.ReplacementDelay;
 import io.muster.controller.placement.ReplicaId;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
-import io.muster.metadata.image.resource.Resource;
 import io.muster.rpc.v1.PartitionStatus.Service;
 import io.muster.rpc.v1.ReplicaStatus;
 import java.util.ArrayList;
@@ -20,7 +20,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.PrimitiveIterator;
-import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Watches the replicas that are not ready, and finds those that need another broker. Not thread-safe. */
@@ -50,10 +49,12 @@ final class StalledReplicas {
         return watched.isEmpty();
     }
 
-    /** Starts the clocks of a partition's new targets. A short copy would otherwise end unseen between two samples. */
-    void watchTargets(PartitionState partition, long nowNs) {
+    /** Call it when a move starts: before the next sample, a short copy may end, or the lost source may return. */
+    void watchTargets(PartitionState partition, BrokerIndex brokers, long nowNs) {
+        int[] sources = partition.brokersIn(partition.removingMask());
+        boolean replaces = Arrays.stream(sources).anyMatch(source -> brokers.isLost(partition, source));
         for (int id : partition.brokersIn(partition.addingMask() & ~partition.readyMask())) {
-            watch(partition, id, nowNs);
+            watch(partition, id, nowNs).noteSource(replaces, nowNs);
         }
     }
 
@@ -83,8 +84,7 @@ final class StalledReplicas {
                 new ReplicaId(partition.slot(), broker), id -> new WatchedReplica(partition, broker, nowNs));
     }
 
-    Map<ReplicaId, Stall> sample(
-            Observation observation, BrokerIndex brokers, ToLongFunction<Resource> delayMs, long nowNs) {
+    Map<ReplicaId, Stall> sample(Observation observation, BrokerIndex brokers, ReplacementDelay delay, long nowNs) {
         MetadataImage image = observation.image();
         watched.entrySet().removeIf(entry -> hasEnded(image, entry.getKey(), entry.getValue(), nowNs));
         activity.prune(image);
@@ -95,7 +95,7 @@ final class StalledReplicas {
             PartitionState partition = image.partitionAt(id.slot());
             boolean canAdvance = observe(observation, partition, id.broker(), replica, nowNs);
             long timeoutNs = prepareTimeoutMs(observation, partition, id.broker()) * 1_000_000;
-            long delayNs = delayMs.applyAsLong(partition.resource()) * 1_000_000;
+            long delayNs = delay.of(partition.resource()).ms() * 1_000_000;
             Stall stall = replica.isTarget
                     ? judgeTarget(brokers, partition, id, replica, canAdvance, timeoutNs, nowNs)
                     : judgeExisting(brokers, id, replica, Math.max(delayNs, replica.isInCall() ? timeoutNs : 0), nowNs);
@@ -166,7 +166,7 @@ final class StalledReplicas {
     }
 
     private void discover(MetadataImage image, BrokerIndex brokers, long nowNs) {
-        image.sets().unsettled().forEachRemaining((int slot) -> watchTargets(image.partitionAt(slot), nowNs));
+        image.sets().unsettled().forEachRemaining((int slot) -> watchTargets(image.partitionAt(slot), brokers, nowNs));
         PrimitiveIterator.OfInt slots = image.sets().notReady();
         while (slots.hasNext() && watched.size() < WATCHED_MAX) {
             PartitionState partition = image.partitionAt(slots.nextInt());
@@ -202,9 +202,6 @@ final class StalledReplicas {
             long timeoutNs,
             long nowNs) {
         int[] sources = partition.brokersIn(partition.removingMask());
-        if (Arrays.stream(sources).anyMatch(source -> brokers.isLost(partition, source))) {
-            target.replaces(nowNs);
-        }
         boolean blocks = MovePriority.of(partition, brokers) != MovePriority.BALANCE;
         if (target.isReplacement()
                 && !blocks

@@ -49,9 +49,9 @@ final class WatchedReplica {
         this.observedNs = nowNs;
     }
 
-    /** Its move replaces a lost replica. */
-    void replaces(long nowNs) {
-        replacesSinceNs = isReplacement() ? replacesSinceNs : nowNs;
+    /** Once a source of its move has been lost, the move counts as a replacement. */
+    void noteSource(boolean isLost, long nowNs) {
+        replacesSinceNs = isLost && !isReplacement() ? nowNs : replacesSinceNs;
     }
 
     boolean isReplacement() {

@@ -157,6 +157,17 @@ class MoveProgressTest {
     }
 
     @Test
+    void aReplacementIsCancelledIfTheOriginalReturnsBeforeTheFirstSample() {
+        c.copySeconds = (broker, partition) -> broker == 1 ? 1 : 100;
+        c.kill(1);
+        c.run(5);
+        assertThat(c.count(state -> state.isRemoving(1))).isEqualTo(20);
+        c.start(1);
+        c.run(5);
+        assertThat(c.count(PartitionState::isMoving)).isZero();
+    }
+
+    @Test
     void replacementsAreCancelledWhenTheOriginalIsReadyAgain() {
         c.copySeconds = (broker, partition) -> broker == 1 ? 1 : 100;
         c.kill(1);
