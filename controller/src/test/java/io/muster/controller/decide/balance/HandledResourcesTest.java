@@ -301,6 +301,7 @@ class HandledResourcesTest {
             brokers.work();
         }
 
+        assertThat(brokers.work()).as("the brokers are at rest").isFalse();
         assertThat(decider.partition("log", 0).replicas()).containsExactlyInAnyOrder(3, 4);
     }
 

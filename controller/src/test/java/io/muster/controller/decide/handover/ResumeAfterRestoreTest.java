@@ -225,7 +225,10 @@ class ResumeAfterRestoreTest {
         assertRefused(c, "without declaring");
         reports.undeclared.clear();
         reports.isNewController = true;
-        assertThatThrownBy(() -> c.pause(false)).hasMessageContaining("further brokers may still register");
+        assertThatThrownBy(() -> c.pause(false))
+                .hasMessageContaining("further brokers may still register")
+                .isInstanceOfSatisfying(
+                        MusterException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.OVERLOADED));
         reports.isNewController = false;
         assertThat(resume(c)).isEqualTo(c.at(0).replica(0));
     }
