@@ -39,7 +39,12 @@ final class NewestCopy {
      * @param doubt why a newer copy may exist, a clause; empty if the reports rule that out
      * @param isEarly a broker that the backup does not list may still register with a newer copy
      */
-    record Choice(int broker, String basis, String doubt, boolean isEarly) {}
+    record Choice(int broker, String basis, String doubt, boolean isEarly) {
+        /** True if no newer copy can exist. */
+        boolean isCertain() {
+            return doubt.isEmpty() && !isEarly;
+        }
+    }
 
     private final MetadataImage image;
     private final BrokerIndex brokers;

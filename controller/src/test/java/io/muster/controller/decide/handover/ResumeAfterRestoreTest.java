@@ -263,6 +263,18 @@ class ResumeAfterRestoreTest {
     }
 
     @Test
+    void aReassignmentIsUncleanWhileUnknownBrokersMayRegister() {
+        DurableCluster c = DurableCluster.replicated(3, 1);
+        FakeReports reports = restore(c);
+        reports.endsAt(1, 5, 5);
+        reports.endsAt(2, 5, 20);
+        reports.endsAt(3, 5, 20);
+        reports.isNewController = true;
+
+        assertThat(c.reassign(0, 3, 2, 1)).contains("unclean");
+    }
+
+    @Test
     void aChosenBrokerThatDiesIsGivenUpWithAcceptedLoss() {
         DurableCluster c = DurableCluster.replicated(3, 1);
         FakeReports reports = restore(c);
