@@ -36,6 +36,10 @@ final class MajorityLeases implements LeaseProtocol {
             floorNs = OptionalLong.of(nowNs);
             refusedSinceNs = nowNs;
         }
+
+        private long floored(long ns) {
+            return BrokerTracks.later(ns, floorNs.orElse(ns));
+        }
     }
 
     MajorityLeases(Supplier<MetadataImage> image) {
@@ -60,7 +64,7 @@ final class MajorityLeases implements LeaseProtocol {
                 || !track.isLive()
                 || isWithdrawn(track)
                 || reports.isRenewedSince(track.id, track.epoch, heardNs - settings.leaseNs() - 1)) {
-            state.refusedSinceNs = BrokerTracks.later(heardNs, state.floorNs.orElse(heardNs));
+            state.refusedSinceNs = state.floored(heardNs);
         }
         state.heardNs = OptionalLong.of(heardNs);
         state.asOfNs = reports.asOfNs();
@@ -112,8 +116,7 @@ final class MajorityLeases implements LeaseProtocol {
 
     @Override
     public long heardNs(BrokerTrack track) {
-        long heardNs = track.majority.heardNs.orElse(track.lastContactNs);
-        return BrokerTracks.later(heardNs, track.majority.floorNs.orElse(heardNs));
+        return track.majority.floored(track.majority.heardNs.orElse(track.lastContactNs));
     }
 
     @Override

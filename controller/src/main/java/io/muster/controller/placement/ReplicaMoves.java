@@ -276,7 +276,8 @@ final class ReplicaMoves {
     }
 
     void move(int p, int from, int to) {
-        table.move(p, from, to, sink.move(table, p, from, to));
+        boolean hasStarted = sink.move(table, p, from, to);
+        table.move(p, from, to, hasStarted);
         table.freeze(p);
     }
 
