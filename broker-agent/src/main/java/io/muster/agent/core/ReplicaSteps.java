@@ -221,8 +221,8 @@ final class ReplicaSteps {
         }
         if (replica.forgetInsteadOfDrop()) {
             LOG.warn(
-                    "Broker {}: {} is not assigned to this broker since the quorum was restored or recovered. Its"
-                            + " data may be the only copy, so drop is not called; see docs/backup.md",
+                    "Broker {}: {} is not assigned to this broker. After a restore or recovery of the quorum, the data"
+                            + " under its name may be the only copy, so drop is not called; see docs/backup.md",
                     me,
                     replica.partition());
         }
