@@ -372,6 +372,7 @@ final class QuorumVoter implements VoterRole {
             connections.start();
             generationCheck.start(0);
             var unused = showing.scheduleWithFixedDelay(this::show, SHOW_MS, SHOW_MS, TimeUnit.MILLISECONDS);
+            FailoverWarmUp.run();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt(); // it is being closed
 
