@@ -111,10 +111,11 @@ public final class FailureTracker {
         }
     }
 
+    /** Watches the moves that start, or that get another source or target. */
     public void follow(ImageDelta delta, BrokerIndex brokers, long nowNs) {
         for (ImageDelta.PartitionChange change : delta.partitions()) {
             PartitionState after = change.after();
-            if (after != null && after.addingMask() != 0) {
+            if (after != null && after.addingMask() != 0 && !after.hasSameMove(change.before())) {
                 replicas.watchTargets(after, brokers, nowNs);
             }
         }

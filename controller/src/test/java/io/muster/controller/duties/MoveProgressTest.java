@@ -257,6 +257,40 @@ class MoveProgressTest {
     }
 
     @Test
+    void aQuickRestartOfTheSourceCancelsNoBalanceMoveWithoutAReplacementDelay() {
+        c.delayMs = 0;
+        addHungBroker();
+        assertThat(c.count(state -> state.isRemoving(1))).isPositive();
+        c.kill(1);
+        c.start(1);
+        c.run(10);
+        assertThat(c.copiesDiscarded).isZero();
+    }
+
+    @Test
+    void theReturnOfTheSourceDoesNotCancelAMoveToAPinnedBroker() {
+        HealingCluster store = new HealingCluster(4, 1, 2, STATE_DURABLE);
+        PartitionState placed = store.first();
+        int source = placed.replica(1);
+        store.copySeconds = (id, partition) -> id == source ? 1 : 40;
+        store.kill(source);
+        store.run(7);
+        List<Integer> pinned =
+                List.of(placed.leader(), store.first().brokersIn(store.first().addingMask())[0]);
+        store.decider.run(new ReassignPartition(ReassignPartitionRequest.newBuilder()
+                .setResource("orders")
+                .addAllReplicas(pinned)
+                .build()));
+        store.run(20);
+
+        store.start(source);
+        store.run(25);
+
+        assertThat(store.copiesDiscarded).isZero();
+        assertThat(store.first().replicaList()).isEqualTo(pinned);
+    }
+
+    @Test
     void aRackWhoseOnlyBrokerIsBadDoesNotBlockRepairs() {
         Decider racks = Decider.cluster(0);
         IntStream.rangeClosed(1, 3)

@@ -4,6 +4,7 @@ import io.muster.metadata.image.resource.Resource;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One partition: its replicas, which of them may lead, who leads, and the state of a hand-over. Immutable. Takes only
@@ -326,6 +327,14 @@ public sealed class PartitionState {
 
     public boolean isMoving() {
         return (adding | removing) != 0;
+    }
+
+    /** True if the other state has the same replicas, and adds and removes the same ones. */
+    public boolean hasSameMove(@Nullable PartitionState other) {
+        return other != null
+                && adding == other.adding
+                && removing == other.removing
+                && Arrays.equals(replicas, other.replicas);
     }
 
     /** All replicas ready. */

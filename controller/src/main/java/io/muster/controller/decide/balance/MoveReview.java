@@ -127,7 +127,7 @@ final class MoveReview {
         boolean isOptional = MovePriority.of(state, brokers) == MovePriority.BALANCE;
         if (brokers.isLeaving(target)
                 || brokers.successor(target) != PartitionState.NONE
-                || (stall == Stall.CANCEL && isOptional && mayStay(state))) {
+                || (stall == Stall.CANCEL && isOptional && mayStay(state, target))) {
             cancel(state, target);
         } else if (stall == Stall.REDIRECT) {
             if (isOptional) {
@@ -138,11 +138,12 @@ final class MoveReview {
         }
     }
 
-    /** False if the partition would have to move anyway, because its anchor has left. */
-    private boolean mayStay(PartitionState state) {
+    /** False if the partition would have to move anyway, because it is pinned to the target or its anchor has left. */
+    private boolean mayStay(PartitionState state, int target) {
         PartitionState anchor = transitions.anchor(state);
-        return anchor == null
-                || Arrays.stream(state.brokersIn(state.removingMask())).allMatch(anchor::keeps);
+        int[] sources = state.brokersIn(state.removingMask());
+        return !image.sets().pinnedBrokers(state.slot()).contains(target)
+                && (anchor == null || Arrays.stream(sources).allMatch(anchor::keeps));
     }
 
     private void cancel(PartitionState state, int target) {
