@@ -167,7 +167,7 @@ public final class Grants {
         int next = s.target();
         if (LastCopy.needsChoice(image, s)) {
             NewestCopy.Choice newest = transitions.newestCopy().afterRestore(s);
-            next = newest.isCertain() ? newest.broker() : NONE;
+            next = newest.doubt().isEmpty() && !transitions.newestCopy().isEarly() ? newest.broker() : NONE;
         }
         if (next == NONE || !brokers.mayLeadAsLastResort(s, next)) {
             return false;

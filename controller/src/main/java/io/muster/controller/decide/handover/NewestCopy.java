@@ -3,6 +3,7 @@ package io.muster.controller.decide.handover;
 import static io.muster.metadata.image.PartitionState.NONE;
 
 import io.muster.controller.decide.DecisionContext;
+import io.muster.controller.decide.Refusal;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.CopyReports;
@@ -37,14 +38,8 @@ final class NewestCopy {
      * @param broker {@link PartitionState#NONE} if no replica responds, or the best one cannot be run
      * @param basis why this one, a clause
      * @param doubt why a newer copy may exist, a clause; empty if the reports rule that out
-     * @param isEarly a broker that the backup does not list may still register with a newer copy
      */
-    record Choice(int broker, String basis, String doubt, boolean isEarly) {
-        /** True if no newer copy can exist. */
-        boolean isCertain() {
-            return doubt.isEmpty() && !isEarly;
-        }
-    }
+    record Choice(int broker, String basis, String doubt) {}
 
     private final MetadataImage image;
     private final BrokerIndex brokers;
@@ -96,13 +91,23 @@ final class NewestCopy {
         String doubt = missingReports(state, all);
         if (best == null || !brokers.handlesById(best.broker(), state.resource())) {
             String basis = best == null ? "no replica responds" : "broker " + best.broker() + " cannot run its copy";
-            return new Choice(NONE, basis, doubt.isEmpty() ? basis : doubt, false);
+            return new Choice(NONE, basis, doubt.isEmpty() ? basis : doubt);
         }
         return new Choice(
                 best.broker(),
                 all.stream().map(ReportedCopy::describe).collect(Collectors.joining(", ")),
-                doubt.isEmpty() ? doubt(state, holders, best, byPosition) : doubt,
-                reports.mayLackBrokers());
+                doubt.isEmpty() ? doubt(state, holders, best, byPosition) : doubt);
+    }
+
+    /** True while a broker that the backup does not list may still register with a newer copy. */
+    boolean isEarly() {
+        return reports.mayLackBrokers();
+    }
+
+    void checkNotEarly(Refusal refusal) {
+        if (isEarly()) {
+            throw refusal.retry("further brokers may still register for one session timeout after an election; retry");
+        }
     }
 
     /**

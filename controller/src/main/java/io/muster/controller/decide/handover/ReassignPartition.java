@@ -75,7 +75,11 @@ public record ReassignPartition(ReassignPartitionRequest request) implements Adm
                             + "; name the broker with the newest copy first, or confirm this one with 'muster partitions elect "
                             + state.name() + " --unclean --to " + holder + "' and retry");
         });
-        boolean isClean = state.isReady(holder) && newest.afterRestore(state).isCertain();
+        if (!isChosen) {
+            newest.checkNotEarly(refusal(state));
+        }
+        boolean isClean =
+                state.isReady(holder) && newest.afterRestore(state).doubt().isEmpty();
         if (!isClean && !isChosen) {
             transitions.tally().unclean(state);
         }

@@ -24,7 +24,6 @@ public final class ResumeChoices {
     private int doubtful;
     private int waiting;
     private boolean hasRest;
-    private boolean awaitsBrokers;
 
     public ResumeChoices(MetadataImage image, DecisionContext context, Resource resource) {
         transitions = new PartitionTransitions(image, context);
@@ -49,7 +48,6 @@ public final class ResumeChoices {
     private void choose(PartitionState state) {
         NewestCopy.Choice choice = transitions.newestCopy().afterRestore(state);
         boolean isDoubtful = !choice.doubt().isEmpty();
-        awaitsBrokers |= !isDoubtful && choice.isEarly();
         if (isDoubtful && doubtful++ < DOUBTS_NAMED) {
             doubts.add(state.name() + " (" + choice.doubt() + ")");
         }
@@ -83,8 +81,8 @@ public final class ResumeChoices {
                             + Sentences.some(doubts, doubtful)
                             + ". Start all brokers and retry, or name the copy with 'muster partitions elect PARTITION --unclean --to BROKER'."
                             + " If a broker is permanently gone, 'muster resources resume --accept-loss' continues from the best reported copies; add '--dry-run' to list them");
-        } else if (awaitsBrokers) {
-            throw refusal.retry("further brokers may still register for one session timeout after an election; retry");
+        } else if (waiting > 0 || !transitions.isEmpty()) {
+            transitions.newestCopy().checkNotEarly(refusal);
         }
     }
 

@@ -20,6 +20,7 @@ import io.muster.rpc.v1.CreateResourceReply;
 import io.muster.rpc.v1.ElectLeaderRequest;
 import java.util.Arrays;
 import java.util.Set;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
 class ResumeAfterRestoreTest {
@@ -194,10 +195,7 @@ class ResumeAfterRestoreTest {
         reports.saw(2, 60, true);
         reports.isNewController = true;
 
-        assertThatThrownBy(() -> c.pause(false))
-                .hasMessageContaining("further brokers may still register")
-                .isInstanceOfSatisfying(
-                        MusterException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.OVERLOADED));
+        assertTooEarly(() -> c.pause(false));
         assertThatThrownBy(() -> c.alter(
                         AlterResourceRequest.newBuilder().setPaused(false).setAcceptLoss(true)))
                 .hasMessageContaining("further brokers may still register");
@@ -225,10 +223,7 @@ class ResumeAfterRestoreTest {
         assertRefused(c, "without declaring");
         reports.undeclared.clear();
         reports.isNewController = true;
-        assertThatThrownBy(() -> c.pause(false))
-                .hasMessageContaining("further brokers may still register")
-                .isInstanceOfSatisfying(
-                        MusterException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.OVERLOADED));
+        assertTooEarly(() -> c.pause(false));
         reports.isNewController = false;
         assertThat(resume(c)).isEqualTo(c.at(0).replica(0));
     }
@@ -263,7 +258,7 @@ class ResumeAfterRestoreTest {
     }
 
     @Test
-    void aReassignmentIsUncleanWhileUnknownBrokersMayRegister() {
+    void aReassignmentWaitsForUnknownBrokers() {
         DurableCluster c = DurableCluster.replicated(3, 1);
         FakeReports reports = restore(c);
         reports.endsAt(1, 5, 5);
@@ -271,7 +266,28 @@ class ResumeAfterRestoreTest {
         reports.endsAt(3, 5, 20);
         reports.isNewController = true;
 
-        assertThat(c.reassign(0, 3, 2, 1)).contains("unclean");
+        assertTooEarly(() -> c.reassign(0, 3, 2, 1));
+    }
+
+    @Test
+    void anAcceptedLossWaitsForUnknownBrokersAlthoughEveryChoiceIsInDoubt() {
+        DurableCluster c = DurableCluster.replicated(3, 1);
+        FakeReports reports = restore(c);
+        reports.endsAt(1, 5, 10);
+        reports.endsAt(2, 5, 10);
+        reports.silent.add(3);
+        reports.isNewController = true;
+        assertRefused(c, "no report from broker 3");
+
+        assertTooEarly(
+                () -> c.alter(AlterResourceRequest.newBuilder().setPaused(false).setAcceptLoss(true)));
+    }
+
+    private static void assertTooEarly(ThrowingCallable request) {
+        assertThatThrownBy(request)
+                .hasMessageContaining("further brokers may still register")
+                .isInstanceOfSatisfying(
+                        MusterException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.OVERLOADED));
     }
 
     @Test
