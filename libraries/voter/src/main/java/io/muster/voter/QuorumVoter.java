@@ -372,7 +372,6 @@ final class QuorumVoter implements VoterRole {
             connections.start();
             generationCheck.start(0);
             var unused = showing.scheduleWithFixedDelay(this::show, SHOW_MS, SHOW_MS, TimeUnit.MILLISECONDS);
-            FailoverWarmUp.run();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt(); // it is being closed
 
@@ -380,6 +379,9 @@ final class QuorumVoter implements VoterRole {
             onFailure.accept(String.valueOf(e.getMessage()), e);
         } catch (RuntimeException | Error e) {
             onFailure.accept("The metadata log cannot start: " + e, e);
+        }
+        if (started) {
+            FailoverWarmUp.run(); // optional, so its failure must not stop the voter
         }
     }
 
