@@ -15,7 +15,6 @@ import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.ImageDelta;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -31,8 +30,6 @@ final class FencingDuty {
     private final DutyEvents events;
     /** Brokers that are FENCING in the committed image. */
     private final Set<Integer> halfFenced = new TreeSet<>();
-    /** Brokers that this controller is fencing. */
-    private final Set<Integer> underWay = new HashSet<>();
 
     private final BackOff<Integer> backOff = new BackOff<>();
 
@@ -71,7 +68,7 @@ final class FencingDuty {
         followHold(failures.hold(), nowNs);
         for (int id : halfFenced) {
             Broker broker = committed.broker(id).orElse(null);
-            if (broker != null && !underWay.contains(id) && nowNs - backOff.untilNs(id, nowNs) >= 0) {
+            if (broker != null && backOff.isDue(id, nowNs)) {
                 finish(broker, nowNs);
             }
         }
@@ -103,7 +100,7 @@ final class FencingDuty {
     private void fence(FencingDecision failed, long nowNs) {
         int id = failed.broker();
         LOG.warn("Fencing broker {} epoch {}, {}: {}", id, failed.epoch(), failed.kind(), failed.reason());
-        underWay.add(id);
+        backOff.started(id);
         FenceBroker command = new FenceBroker(
                 id,
                 failed.epoch(),
@@ -115,7 +112,6 @@ final class FencingDuty {
                 command,
                 nowNs,
                 done -> {
-                    underWay.remove(id);
                     backOff.succeeded(id);
                     if (!done && failed.lease() != null) {
                         failures.fencingFailed(id, failed.epoch(), nowNs); // its lease may have been renewed
@@ -124,7 +120,7 @@ final class FencingDuty {
                     }
                 },
                 error -> {
-                    underWay.remove(id);
+                    backOff.ended(id);
                     if (Errors.code(error) != ErrorCode.UNKNOWN_OUTCOME) {
                         Errors.tell(LOG, error, "Could not fence broker " + id);
                         failures.fencingFailed(id, failed.epoch(), backOff.failed(id, nowNs));
@@ -144,25 +140,17 @@ final class FencingDuty {
                 "its fencing started earlier (" + Sentences.clause(broker.reason()) + ")",
                 settings.get().flapping(),
                 lease);
-        underWay.add(id);
-        commands.urgent(
-                command,
-                nowNs,
-                done -> {
-                    underWay.remove(id);
-                    backOff.succeeded(id);
-                },
-                error -> {
-                    underWay.remove(id);
-                    backOff.failed(id, nowNs);
-                    Errors.tell(LOG, error, "Could not finish the fencing of broker " + id);
-                });
+        backOff.started(id);
+        commands.urgent(command, nowNs, done -> backOff.succeeded(id), error -> {
+            backOff.failed(id, nowNs);
+            Errors.tell(LOG, error, "Could not finish the fencing of broker " + id);
+        });
     }
 
     long nextNs(long nowNs) {
         long next = failures.nextScanNs(nowNs);
         for (int id : halfFenced) {
-            if (!underWay.contains(id)) {
+            if (!backOff.isInProgress(id)) {
                 next = Math.min(next, backOff.untilNs(id, nowNs));
             }
         }

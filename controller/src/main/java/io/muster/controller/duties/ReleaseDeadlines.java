@@ -37,9 +37,7 @@ final class ReleaseDeadlines {
     private final OverdueHandOvers overdue;
     /** Brokers that the failure detector knows to be late. */
     private final Set<Integer> late = new HashSet<>();
-    /** Brokers whose work is being granted to others because their lease is over. */
-    private final Set<Integer> endingLeases = new HashSet<>();
-
+    /** Of granting the work of brokers whose lease is over to others. */
     private final BackOff<Integer> backOff = new BackOff<>();
 
     /** @param timeoutMs how long an old owner may take, as of now */
@@ -74,14 +72,14 @@ final class ReleaseDeadlines {
     void run(MetadataImage committed, long nowNs) {
         for (int broker : List.copyOf(late)) {
             // While the end of its lease is being decided on, no renewal may come in between.
-            if (!releases.isLate(broker) && !endingLeases.contains(broker)) {
+            if (!releases.isLate(broker) && !backOff.isInProgress(broker)) {
                 late.remove(broker);
                 backOff.succeeded(broker);
                 failures.releasesDone(broker);
             }
         }
         for (int broker : releases.brokers()) {
-            if (!endingLeases.contains(broker) && nowNs - backOff.untilNs(broker, nowNs) >= 0) {
+            if (backOff.isDue(broker, nowNs)) {
                 check(committed, broker, nowNs);
             }
         }
@@ -120,25 +118,17 @@ final class ReleaseDeadlines {
 
     private void endLease(ExpiredLease lease, long nowNs) {
         int broker = lease.broker();
-        endingLeases.add(broker);
-        backOff.failed(broker, nowNs);
-        commands.urgent(
-                new LeaseOver(lease, "it was not renewed"),
-                nowNs,
-                done -> {
-                    endingLeases.remove(broker);
-                    backOff.succeeded(broker);
-                },
-                error -> {
-                    endingLeases.remove(broker);
-                    Errors.tell(LOG, error, "Could not reassign the partitions still held by broker " + broker);
-                });
+        backOff.started(broker);
+        commands.urgent(new LeaseOver(lease, "it was not renewed"), nowNs, done -> backOff.succeeded(broker), error -> {
+            backOff.failed(broker, nowNs);
+            Errors.tell(LOG, error, "Could not reassign the partitions still held by broker " + broker);
+        });
     }
 
     long nextNs(long nowNs) {
         long next = overdue.nextNs();
         for (int broker : releases.brokers()) {
-            if (!endingLeases.contains(broker)) {
+            if (!backOff.isInProgress(broker)) {
                 long overNs = failures.leaseOverNs(broker, nowNs).orElse(Long.MAX_VALUE);
                 long due = failures.isLive(broker) ? Math.min(overNs, releases.nextDueNs(broker)) : overNs;
                 next = Math.min(next, Math.max(due, backOff.untilNs(broker, due)));

@@ -8,9 +8,7 @@ import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.resource.Resource;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * Goes on with resources whose creation or deletion stands still: the controller that began it is gone, or one of its pieces was
@@ -24,7 +22,6 @@ final class ResourceDuty {
     /** Partitions of each incomplete resource when it was last looked. */
     private Map<Long, Integer> seen = new HashMap<>();
 
-    private final Set<Long> underWay = new HashSet<>();
     private final BackOff<Long> backOff = new BackOff<>();
     private long nextNs;
 
@@ -48,7 +45,7 @@ final class ResourceDuty {
             long id = resource.id();
             Integer before = seen.get(id);
             boolean standsStill = before != null && before == resource.partitions();
-            if (standsStill && nowNs - backOff.untilNs(id, nowNs) >= 0 && underWay.add(id)) {
+            if (standsStill && backOff.isDue(id, nowNs)) {
                 goOn(resource, nowNs);
             }
         }
@@ -64,18 +61,11 @@ final class ResourceDuty {
     private void goOn(Resource resource, long nowNs) {
         long id = resource.id();
         Command<?> command = resource.isGrowing() ? new GrowResource(id) : new ShrinkResource(resource);
-        commands.normal(
-                command,
-                nowNs,
-                done -> {
-                    underWay.remove(id);
-                    backOff.succeeded(id);
-                },
-                error -> {
-                    underWay.remove(id);
-                    backOff.failed(id, nowNs);
-                    Errors.tell(LOG, error, "Could not finish the change of resource " + resource.name());
-                });
+        backOff.started(id);
+        commands.normal(command, nowNs, done -> backOff.succeeded(id), error -> {
+            backOff.failed(id, nowNs);
+            Errors.tell(LOG, error, "Could not finish the change of resource " + resource.name());
+        });
     }
 
     /** When to look next; never while every resource is complete. */
