@@ -84,6 +84,7 @@ import org.jspecify.annotations.Nullable;
 final class QuorumVoter implements VoterRole {
     private static final SafeLogger LOG = SafeLogger.of(QuorumVoter.class);
     private static final long ADMISSION_ROUND_MS = 200;
+    private static final long WARM_UP_POLL_MS = 200;
 
     private static final long SHOW_MS = 5_000;
     private static final long SHOW_LAST_MS = 500;
@@ -372,6 +373,7 @@ final class QuorumVoter implements VoterRole {
             connections.start();
             generationCheck.start(0);
             var unused = showing.scheduleWithFixedDelay(this::show, SHOW_MS, SHOW_MS, TimeUnit.MILLISECONDS);
+            warmUp();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt(); // it is being closed
 
@@ -380,9 +382,12 @@ final class QuorumVoter implements VoterRole {
         } catch (RuntimeException | Error e) {
             onFailure.accept("The metadata log cannot start: " + e, e);
         }
-        if (started) {
-            FailoverWarmUp.run(); // optional, so its failure must not stop the voter
-        }
+    }
+
+    /** Waits for a leader, so that it does not compete with the first election. A failure only leaves the classes unloaded. */
+    private void warmUp() {
+        Runnable next = leaderId() < 0 ? this::warmUp : FailoverWarmUp::run;
+        var unused = showing.schedule(next, WARM_UP_POLL_MS, TimeUnit.MILLISECONDS);
     }
 
     private String waits() {
