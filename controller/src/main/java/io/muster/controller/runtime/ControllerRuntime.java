@@ -180,7 +180,7 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
         long nowNs = environment.nanoClock().getAsLong();
         observed.recentFailures().absorb(image, nowNs);
         Observation observation = observe(image);
-        boolean isNew = observed.termAgeNs(nowNs) < settings.now().liveness().sessionTimeoutNs();
+        boolean isNew = observed.termAgeNs(nowNs) < settings.now().registrationWaitNs();
         return context(clockMs, pieceBytes).withReports(observation, copies.view(image, observation, isNew, nowNs));
     }
 

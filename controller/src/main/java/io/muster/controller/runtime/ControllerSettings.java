@@ -10,6 +10,7 @@ import io.muster.controller.loop.LoopSettings;
 import io.muster.controller.session.SessionSettings;
 import io.muster.metadata.record.LogCodec;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
 /**
  * What the controller may be told: one part for each of its rooms. What an operator can configure comes from {@link
@@ -35,6 +36,8 @@ public record ControllerSettings(
     public static final ControllerSettings DEFAULTS =
             inForce(Settings.DEFAULTS, Settings.DEFAULTS, LoopSettings.DEFAULTS);
 
+    private static final long REGISTRATION_WAIT_MAX_NS = TimeUnit.SECONDS.toNanos(8);
+
     /** @throws io.muster.error.MusterException INVALID_ARGUMENT if the settings contradict each other */
     public static ControllerSettings of(Settings settings) {
         Contradiction.refuse(settings);
@@ -58,6 +61,14 @@ public record ControllerSettings(
      */
     ControllerSettings under(Map<String, String> cluster) {
         return inForce(node, ClusterKeys.over(node, cluster), loop).withFormatLevel(formatLevel);
+    }
+
+    /**
+     * How long a new controller expects registrations of brokers that the log does not know. A resume after a restore waits for them, and must
+     * complete within a client's default timeout of 10 s.
+     */
+    long registrationWaitNs() {
+        return Math.min(liveness.sessionTimeoutNs(), REGISTRATION_WAIT_MAX_NS);
     }
 
     /** These settings with decisions in pieces of this size; see {@link LoopSettings#bytesPerPieceMax}. */

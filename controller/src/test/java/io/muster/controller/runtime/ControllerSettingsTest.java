@@ -3,11 +3,13 @@ package io.muster.controller.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.muster.client.MusterAdmin;
 import io.muster.config.BrokerKeys;
 import io.muster.config.ControllerKeys;
 import io.muster.config.Settings;
 import io.muster.controller.decide.PieceLimits;
 import io.muster.error.MusterException;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class ControllerSettingsTest {
@@ -21,6 +23,16 @@ class ControllerSettingsTest {
         assertThat(settings.duties().sessionTimeoutMs()).isEqualTo(6000);
         assertThat(settings.duties().parking().owners()).isEqualTo(5);
         assertThat(settings.sessions().parking()).isEqualTo(settings.duties().parking());
+    }
+
+    @Test
+    void aResumeAfterARestoreFitsAClientsDefaultTimeout() {
+        ControllerSettings patient =
+                ControllerSettings.of(Settings.DEFAULTS.with(BrokerKeys.SESSION_TIMEOUT_MS, 18_000L));
+
+        assertThat(Duration.ofNanos(patient.registrationWaitNs())).isLessThan(MusterAdmin.DEFAULT_TIMEOUT);
+        assertThat(Duration.ofNanos(ControllerSettings.DEFAULTS.registrationWaitNs()))
+                .hasSeconds(3);
     }
 
     @Test

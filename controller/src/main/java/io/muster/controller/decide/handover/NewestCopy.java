@@ -106,7 +106,7 @@ final class NewestCopy {
 
     void checkNotEarly(Refusal refusal) {
         if (isEarly()) {
-            throw refusal.retry("further brokers may still register for one session timeout after an election; retry");
+            throw refusal.retry("further brokers may still register with this new controller; retry in a few seconds");
         }
     }
 

@@ -196,9 +196,8 @@ class ResumeAfterRestoreTest {
         reports.isNewController = true;
 
         assertTooEarly(() -> c.pause(false));
-        assertThatThrownBy(() -> c.alter(
-                        AlterResourceRequest.newBuilder().setPaused(false).setAcceptLoss(true)))
-                .hasMessageContaining("further brokers may still register");
+        assertTooEarly(
+                () -> c.alter(AlterResourceRequest.newBuilder().setPaused(false).setAcceptLoss(true)));
 
         reports.isNewController = false;
         assertThat(resume(c)).isEqualTo(2);
