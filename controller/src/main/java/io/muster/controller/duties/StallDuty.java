@@ -28,7 +28,7 @@ final class StallDuty {
     void follow(Applied applied, long nowNs) {
         MetadataImage image = applied.after();
         if (image.sets().unsettledCount() > 0) {
-            observed.recentFailures().follow(applied.delta(), brokers(image, image.clockMs()), nowNs);
+            observed.recentFailures().follow(applied.delta(), () -> brokers(image, image.clockMs()), nowNs);
         }
     }
 

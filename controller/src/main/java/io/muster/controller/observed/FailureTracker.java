@@ -18,6 +18,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -112,10 +113,12 @@ public final class FailureTracker {
     }
 
     /** Watches the moves that start, or that get another source or target. */
-    public void follow(ImageDelta delta, BrokerIndex brokers, long nowNs) {
+    public void follow(ImageDelta delta, Supplier<BrokerIndex> index, long nowNs) {
+        BrokerIndex brokers = null;
         for (ImageDelta.PartitionChange change : delta.partitions()) {
             PartitionState after = change.after();
             if (after != null && after.addingMask() != 0 && !after.hasSameMove(change.before())) {
+                brokers = brokers == null ? index.get() : brokers;
                 replicas.watchTargets(after, brokers, nowNs);
             }
         }
