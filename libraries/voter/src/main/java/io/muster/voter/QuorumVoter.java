@@ -386,8 +386,16 @@ final class QuorumVoter implements VoterRole {
 
     /** Waits for a leader, so that it does not compete with the first election. A failure only leaves the classes unloaded. */
     private void warmUp() {
-        Runnable next = leaderId() < 0 ? this::warmUp : FailoverWarmUp::run;
+        Runnable next = leaderId() < 0 ? this::warmUp : QuorumVoter::loadAllocator;
         var unused = showing.schedule(next, WARM_UP_POLL_MS, TimeUnit.MILLISECONDS);
+    }
+
+    private static void loadAllocator() {
+        try {
+            FailoverWarmUp.run();
+        } catch (RuntimeException e) {
+            LOG.warn("The failover warm-up failed, so this voter's first failover may be slower", e);
+        }
     }
 
     private String waits() {
