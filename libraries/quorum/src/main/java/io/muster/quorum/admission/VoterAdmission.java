@@ -38,9 +38,6 @@ public final class VoterAdmission {
     /** Pause between surveys while this voter waits. */
     private static final long SURVEY_EVERY_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** How often an unchanged reason to wait is logged again. */
-    private static final long SAY_EVERY_NS = TimeUnit.MINUTES.toNanos(1);
-
     private final StorageDirectory storage;
     private final VoterMilestones milestones;
     private final OwnDirectory directory;
@@ -200,8 +197,7 @@ public final class VoterAdmission {
     private StartDecision decide(boolean announces, long roundMs) throws InterruptedException {
         long beganNs = System.nanoTime();
         long surveyedNs = beganNs;
-        long saidNs = beganNs;
-        String said = "";
+        WaitLog waitLog = new WaitLog(beganNs);
         while (true) {
             StartDecision decision = decideNow();
             long nowNs = System.nanoTime();
@@ -222,13 +218,8 @@ public final class VoterAdmission {
             if (verdict instanceof Verdict.Wait wait) {
                 waits = wait.sentence();
                 rememberLogHolders(decision);
-                // Not at once: voters that start together are not all reachable immediately.
-                if (System.nanoTime() - beganNs >= GRACE_NS
-                        && (!waits.equals(said) || nowNs - saidNs >= SAY_EVERY_NS)) {
-                    said = waits;
-                    saidNs = nowNs;
-                    LOG.warn("{}", waits);
-                }
+                waitLog.levelFor(wait.sentence(), System.nanoTime())
+                        .ifPresent(level -> LOG.log(level, "{}", wait.sentence()));
                 if (nowNs - surveyedNs >= SURVEY_EVERY_NS) {
                     survey = quickSurvey();
                     questions.askAgain(decision.witnesses().keySet());
