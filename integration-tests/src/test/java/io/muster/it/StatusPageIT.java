@@ -81,7 +81,7 @@ class StatusPageIT {
             own.start();
             cluster.node(controller).start();
             browser.sees("#verdict", "Healthy");
-            browser.sees("#charts", "Brokers up: 3");
+            browser.sees("#charts", "Brokers up: 3 near ");
 
             muster(cluster, "brokers drain 1 --detach");
             browser.sees("#brokers", "(by ");

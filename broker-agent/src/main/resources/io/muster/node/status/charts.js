@@ -14,10 +14,21 @@ const CHARTS = {
 const PEAKS = ['unserved', 'moving'];
 
 /**
- * @param {Sample | undefined} sample
+ * @param {Sample} sample
  * @param {string} key
  */
-const valueOf = (sample, key) => sample?.[key] === undefined ? '–' : number(Math.round(sample[key] * 10) / 10);
+const valueOf = (sample, key) => sample[key] === undefined ? '–' : number(Math.round(sample[key] * 10) / 10);
+
+/**
+ * The sample under the cursor, or else the latest one. It can be 20 s older than the cards, so it has its time.
+ * @param {Sample[]} samples
+ * @param {string} key
+ * @param {number | null | undefined} index
+ */
+function sampled(samples, key, index) {
+  const sample = samples.at(index ?? -1);
+  return sample?.[key] === undefined ? '–' : `${valueOf(sample, key)} near ${clock(sample.timeMs)}`;
+}
 
 /**
  * The peak under the cursor, or else the latest one.
@@ -99,7 +110,7 @@ customElements.define('timeline-charts', class extends HTMLElement {
     const figure = this.insertBefore(document.createElement('figure'), this.summary);
     const caption = figure.appendChild(document.createElement('figcaption'));
     const describe = (/** @type {uPlot} */ {cursor}) => {
-      caption.textContent = `${CHARTS[key]}: ${PEAKS.includes(key) ? peak(this.samples, key, cursor.idx) : valueOf(this.samples.at(cursor.idx ?? -1), key)}`;
+      caption.textContent = `${CHARTS[key]}: ${(PEAKS.includes(key) ? peak : sampled)(this.samples, key, cursor.idx)}`;
     };
     const axis = {stroke: colour('--quiet'), grid: {stroke: colour('--rule'), width: 1}, ticks: {show: false}};
     const plot = new uPlot({
