@@ -34,7 +34,7 @@ final class LostHistory {
         copies.getOrDefault(broker, new HashSet<>()).retainAll(declared);
     }
 
-    /** An operator has elected the copy. */
+    /** An operator has elected the copy, or its application has deleted it. */
     void remove(int broker, Partition partition) {
         copies.getOrDefault(broker, new HashSet<>()).remove(partition);
     }

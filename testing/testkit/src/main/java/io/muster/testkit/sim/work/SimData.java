@@ -247,6 +247,7 @@ public final class SimData {
     /** A running broker finds a partition corrupt, and deletes it. */
     void discard(int broker, Partition lost) {
         discards.merge(Map.entry(broker, lost), 1, Integer::sum);
+        lostHistory.remove(broker, lost);
         Optional.ofNullable(find(lost)).ifPresent(data -> data.loseFile(broker));
         Optional.ofNullable(logs.find(lost)).ifPresent(log -> log.discard(broker));
     }
