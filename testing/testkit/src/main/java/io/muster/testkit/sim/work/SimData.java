@@ -378,7 +378,7 @@ public final class SimData {
     private void changed(PartitionState before, PartitionState after, Applied applied, Circumstances circumstances) {
         if (Circumstances.isElectionWithoutReady(applied, before, after)) {
             count(DataEvent.UNCLEAN_ELECTIONS);
-        } else if (!Generation.isUnconfirmed(before, applied.offset())) {
+        } else if (!Generation.isUnconfirmed(before, applied.offset()) && before.leaderEpoch() > 0) {
             checkRemoval(before, after, applied, circumstances);
         }
         if (circumstances.relocates(applied, before)) {
