@@ -13,8 +13,11 @@ final class CopyActivity {
         advancedNs.put(broker, nowNs);
     }
 
-    void completed(WatchedReplica copy, long nowNs) {
-        completedNs.put(copy.resourceId, nowNs);
+    void completed(int broker, WatchedReplica replica, long nowNs) {
+        advanced(broker, nowNs);
+        if (replica.isTarget) {
+            completedNs.put(replica.resourceId, nowNs);
+        }
     }
 
     /** A replica that has not started may be queued, so the progress of its broker counts as its own. */

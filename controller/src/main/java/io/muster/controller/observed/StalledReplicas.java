@@ -93,11 +93,11 @@ final class StalledReplicas {
         Map<ReplicaId, Stall> stalls = new LinkedHashMap<>();
         watched.forEach((id, replica) -> {
             PartitionState partition = image.partitionAt(id.slot());
-            boolean canAdvance = observe(observation, partition, id.broker(), replica, nowNs);
+            observe(observation, partition, id.broker(), replica, nowNs);
             long timeoutNs = prepareTimeoutMs(observation, partition, id.broker()) * 1_000_000;
             long delayNs = delay.of(partition.resource()).ms() * 1_000_000;
             Stall stall = replica.isTarget
-                    ? judgeTarget(brokers, partition, id, replica, canAdvance, timeoutNs, nowNs)
+                    ? judgeTarget(brokers, partition, id, replica, timeoutNs, nowNs)
                     : judgeExisting(brokers, id, replica, Math.max(delayNs, replica.isInCall() ? timeoutNs : 0), nowNs);
             if (stall != null) {
                 stalls.put(id, stall);
@@ -156,12 +156,13 @@ final class StalledReplicas {
                     || (!replica.isTarget && !Blocker.runs(image, id.broker()));
         }
         if (replica.isTarget) {
-            activity.completed(replica, nowNs);
             deadlines.completed(id);
         } else if (replica.keepsLagging()) {
             return replica.unobservedForNs(nowNs) >= RECOVERY_NS || partition.leader() == id.broker();
         }
-        activity.advanced(id.broker(), nowNs);
+        if (replica.canAdvance) { // otherwise an unclean election has made it ready, without a copy
+            activity.completed(id.broker(), replica, nowNs);
+        }
         return true;
     }
 
@@ -178,19 +179,17 @@ final class StalledReplicas {
         }
     }
 
-    /** Returns false if the replica's broker is down, or it has no serving leader to copy from. */
-    private boolean observe(
+    private void observe(
             Observation observation, PartitionState partition, int broker, WatchedReplica replica, long nowNs) {
         boolean needsLeader = !replica.isTarget || partition.resource().isDurable();
-        boolean canAdvance =
+        replica.canAdvance =
                 observation.image().broker(broker).filter(observation::isUp).isPresent()
                         && (!needsLeader || observation.service(partition) == Service.SERVED);
-        if (!canAdvance) {
+        if (!replica.canAdvance) {
             replica.excuse(nowNs);
         } else if (!partition.isReady(broker) && replica.observe(observation, partition, broker, nowNs)) {
             activity.advanced(broker, nowNs);
         }
-        return canAdvance;
     }
 
     private @Nullable Stall judgeTarget(
@@ -198,7 +197,6 @@ final class StalledReplicas {
             PartitionState partition,
             ReplicaId id,
             WatchedReplica target,
-            boolean canAdvance,
             long timeoutNs,
             long nowNs) {
         int[] sources = partition.brokersIn(partition.removingMask());
@@ -208,7 +206,7 @@ final class StalledReplicas {
                 && Arrays.stream(sources).allMatch(source -> isBack(brokers, partition, source))) {
             return Stall.CANCEL;
         }
-        if (!canAdvance) {
+        if (!target.canAdvance) {
             boolean isLong = target.unobservedForNs(nowNs) >= CopyDeadlines.STALLED_NS;
             if (isLong && blocks && !brokers.isLiveId(id.broker())) {
                 return Stall.REDIRECT;

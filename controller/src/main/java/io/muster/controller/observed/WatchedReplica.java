@@ -22,6 +22,8 @@ final class WatchedReplica {
     boolean hasTimedOut;
     /** It has run out of time, and that has been counted. */
     boolean isOverdue;
+    /** At the last observation its broker was up, and it had a leader to copy from if it needs one. */
+    boolean canAdvance = true;
 
     private long replacesSinceNs = NEVER;
     private long advancedNs;

@@ -8,9 +8,12 @@ import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.FencingHold;
 import io.muster.controller.decide.handover.ReassignPartition;
 import io.muster.controller.decide.operation.StartOperation;
+import io.muster.controller.decide.resource.AlterResource;
 import io.muster.controller.decide.resource.DeleteResource;
+import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.OperationKind;
 import io.muster.metadata.image.PartitionState;
+import io.muster.rpc.v1.AlterResourceRequest;
 import io.muster.rpc.v1.DeleteResourceRequest;
 import io.muster.rpc.v1.FollowerLag;
 import io.muster.rpc.v1.ReassignPartitionRequest;
@@ -351,6 +354,27 @@ class MoveProgressTest {
         one.kill(one.first().replica(1));
         one.run(25);
         assertThat(one.count(PartitionState::isUnderReplicated)).isZero();
+    }
+
+    @Test
+    void anUncleanElectionIsNoProgressOfTheOtherCopiesOnItsBroker() {
+        HealingCluster c = new HealingCluster(4, 12, 2, STATE_DURABLE);
+        c.decider.run(AlterResource.of(AlterResourceRequest.newBuilder()
+                .setName("orders")
+                .setFailures(FailurePolicy.newBuilder().setUncleanElection(true))
+                .build()));
+        int hung = c.first().replica(1);
+        c.hangsInPrepare = (broker, state) -> broker == hung;
+        c.throwsInPrepare = (broker, state) -> state.partition() == 0;
+        c.prepareTimeoutSeconds = 30;
+        c.kill(hung);
+        c.start(hung);
+
+        c.run(60);
+
+        assertThat(c.leaders).filteredOn(id -> id == hung).hasSizeGreaterThan(2);
+        assertThat(c.count(state -> state.partition() > 0 && state.readyCount() < 2))
+                .isZero();
     }
 
     @Test
