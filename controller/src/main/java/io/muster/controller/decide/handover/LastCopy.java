@@ -77,10 +77,13 @@ final class LastCopy {
         return needed == 0;
     }
 
-    /** Cancelling the addition of a replica drops no copy, unless it has caught up, even if it has since started without its files. */
+    /**
+     * Cancelling the addition of a replica drops no copy, unless it has caught up, even if it has since started without its files. While no replica
+     * is ready, any may have the best copy.
+     */
     static boolean isDropped(PartitionState before, PartitionState after, int id) {
         boolean hasCaughtUp = before.expectsFiles(id) || before.isMissing(id) || before.target() == id;
-        return !after.hasReplica(id) && (hasCaughtUp || !before.isAdding(id));
+        return !after.hasReplica(id) && (hasCaughtUp || !before.isAdding(id) || before.readyCount() == 0);
     }
 
     /** They stay as surplus replicas, which are dropped when enough copies are confirmed. */
@@ -97,7 +100,7 @@ final class LastCopy {
     private static PartitionState keepLast(
             MetadataImage image, Evidence evidence, PartitionState before, PartitionState after) {
         if (after.leader() != NONE) {
-            return before.leader() == NONE ? granted(image, after) : after;
+            return before.leader() == NONE ? granted(image, before, after) : after;
         }
         if (Blocker.blocksMoves(image, before)) {
             return before.edit()
@@ -112,7 +115,7 @@ final class LastCopy {
     }
 
     /** Writes begin again, so replicas that stayed ready while their brokers were fenced leave the ready set. */
-    private static PartitionState granted(MetadataImage image, PartitionState after) {
+    private static PartitionState granted(MetadataImage image, PartitionState before, PartitionState after) {
         PartitionEdit edit = after.edit();
         for (int id : after.readyBrokers()) {
             edit.ready(id, id == after.leader() || Blocker.runs(image, id));
@@ -121,11 +124,20 @@ final class LastCopy {
         // minimum.
         for (int id : after.brokersIn(after.addingMask() & ~after.readyMask())) {
             if (after.resource().isReplicated()
+                    && mayHaveLostDisk(image, before, id)
                     && edit.build().minReady() < after.resource().minReady()) {
                 edit.adding(id, false);
             }
         }
         return edit.build();
+    }
+
+    /** A broker reports a new disk when it registers. The image lacks a registration of this decision, after which only an unclean election grants. */
+    private static boolean mayHaveLostDisk(MetadataImage image, PartitionState state, int id) {
+        return Blocker.of(image, state) != Blocker.NONE
+                || image.broker(id)
+                        .filter(broker -> broker.epoch() < state.leaderEpoch())
+                        .isEmpty();
     }
 
     private static PartitionState withReady(PartitionState state, int[] holders) {

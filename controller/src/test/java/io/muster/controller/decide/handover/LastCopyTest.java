@@ -68,13 +68,9 @@ class LastCopyTest {
     @Test
     void theTargetOfAMoveThatHadTheLastCopyStaysWhileItsFilesAreMissing() {
         DurableCluster c = placedOn(2);
-        PartitionState leaderless = c.at(0)
-                .edit()
-                .addReplica(4)
-                .removing(2, true)
-                .leader(PartitionState.NONE)
-                .ready(2, false)
-                .build();
+        c.kill(2);
+        PartitionState leaderless =
+                c.at(0).edit().addReplica(4).removing(2, true).build();
         List<PartitionState> remembered = List.of(
                 leaderless.edit().missing(4, true).build(),
                 leaderless.edit().unflushed(4, true).build(),
@@ -103,6 +99,28 @@ class LastCopyTest {
             assertThat(LastComplete.of(image, after).contains(4)).isTrue();
             assertThat(LastComplete.of(image, after)).isEqualTo(LastComplete.of(image, before));
         }
+    }
+
+    @Test
+    void noReplicaIsDroppedWhileNoneIsReady() {
+        DurableCluster c = placedOn(1, 2);
+        c.allowUncleanElections();
+        c.kill(2, 1);
+        PartitionState before = c.at(0)
+                .edit()
+                .ready(1, false)
+                .ready(2, false)
+                .adding(1, true)
+                .adding(2, true)
+                .build();
+
+        PartitionState after = LastCopy.protect(
+                c.decider.image(),
+                Evidence.ASSUMED,
+                before,
+                before.edit().dropReplica(1).build());
+
+        assertThat(after.replicas()).containsExactlyInAnyOrder(1, 2);
     }
 
     private static boolean mayDropTarget(DurableCluster c, PartitionState state) {

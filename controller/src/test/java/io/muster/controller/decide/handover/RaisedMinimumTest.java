@@ -11,6 +11,7 @@ import io.muster.metadata.image.PartitionState;
 import io.muster.rpc.v1.AlterResourceRequest;
 import io.muster.rpc.v1.ForecastReply;
 import io.muster.rpc.v1.ForecastRequest;
+import io.muster.rpc.v1.MovePartitionRequest;
 import io.muster.rpc.v1.ReadyChange;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -54,6 +55,24 @@ class RaisedMinimumTest {
             admitNewReplica(cluster);
             assertThat(cluster.at(0).minReady()).isEqualTo(copies + 1);
         }
+    }
+
+    @Test
+    void aHandOverDuringTheCopyDoesNotStopWrites() {
+        DurableCluster cluster = cluster(2, 1);
+        int follower = cluster.at(0).replica(1);
+        raise(cluster, 3, 3);
+        cluster.decider.balance();
+
+        cluster.decider.run(new MoveLeader(MovePartitionRequest.newBuilder()
+                .setResource("d")
+                .setTo(follower)
+                .build()));
+        cluster.decider.agentsWork();
+
+        assertThat(cluster.at(0).leader()).isEqualTo(follower);
+        assertThat(cluster.at(0).minReady()).isEqualTo(2);
+        assertThat(cluster.at(0).isBelowMinReady()).isFalse();
     }
 
     @Test
