@@ -246,8 +246,17 @@ final class Survivors {
     /** True if the election after an unclean stop may wait for a while, because a replica that was not ready cannot report its position. */
     boolean lacksStaleReplica(PartitionState state) {
         return state.resource().isReplicated()
-                && healthyCopies(state) == 0
+                && (healthyCopies(state) == 0 || looksUnclean(state))
                 && !Arrays.stream(state.replicas()).allMatch(id -> isHealthy(state, id));
+    }
+
+    /** Below format level 7, the log cannot tell an unlisted copy from one that an earlier unclean stop of its broker has damaged. */
+    private boolean looksUnclean(PartitionState state) {
+        return !Feature.MISSING_FILES.isIn(image().formatLevel())
+                && isMarkedMissing(state, state.target())
+                && image().broker(state.target())
+                        .filter(broker -> DataIds.hasStoppedUncleanly(broker.dataId()))
+                        .isPresent();
     }
 
     private boolean isBack(PartitionState state, Copy copy) {
