@@ -160,7 +160,8 @@ final class StalledReplicas {
         } else if (replica.keepsLagging()) {
             return replica.unobservedForNs(nowNs) >= RECOVERY_NS || partition.leader() == id.broker();
         }
-        if (replica.canAdvance) { // otherwise an unclean election has made it ready, without a copy
+        boolean isOwner = partition.leader() == id.broker() || partition.releasing() == id.broker();
+        if (replica.canAdvance || !isOwner) { // otherwise an unclean election has made it ready, without a copy
             activity.completed(id.broker(), replica, nowNs);
         }
         return true;

@@ -9,16 +9,21 @@ import io.muster.controller.decide.FencingHold;
 import io.muster.controller.decide.handover.ReassignPartition;
 import io.muster.controller.decide.operation.StartOperation;
 import io.muster.controller.decide.resource.AlterResource;
+import io.muster.controller.decide.resource.CreateResource;
 import io.muster.controller.decide.resource.DeleteResource;
+import io.muster.controller.placement.ReplicaId;
 import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.OperationKind;
 import io.muster.metadata.image.PartitionState;
 import io.muster.rpc.v1.AlterResourceRequest;
+import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.DeleteResourceRequest;
 import io.muster.rpc.v1.FollowerLag;
 import io.muster.rpc.v1.ReassignPartitionRequest;
 import io.muster.rpc.v1.StartOperationRequest;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -375,6 +380,37 @@ class MoveProgressTest {
         assertThat(c.leaders).filteredOn(id -> id == hung).hasSizeGreaterThan(2);
         assertThat(c.count(state -> state.partition() > 0 && state.readyCount() < 2))
                 .isZero();
+    }
+
+    @Test
+    void theCopiesOfAPausedResourceAreProgressForThoseQueuedBehindThem() {
+        HealingCluster c = new HealingCluster(4, 48, 2, STATE_DURABLE);
+        c.decider.run(new CreateResource(CreateResourceRequest.newBuilder()
+                .setName("served")
+                .setPartitions(8)
+                .setReplicas(2)
+                .setStateKind(STATE_DURABLE)
+                .build()));
+        c.run(10);
+        c.decider.run(AlterResource.of(AlterResourceRequest.newBuilder()
+                .setName("orders")
+                .setPaused(true)
+                .build()));
+        c.run(5);
+        Map<Integer, Long> freeMs = new HashMap<>();
+        Map<ReplicaId, Long> doneMs = new HashMap<>();
+        c.hangsInPrepare = (broker, state) -> c.decider.wallMs()
+                < doneMs.computeIfAbsent(
+                        new ReplicaId(state.slot(), broker),
+                        id -> freeMs.merge(
+                                broker, c.decider.wallMs() + 10_000, (old, own) -> Math.max(old + 10_000, own)));
+        c.prepareTimeoutSeconds = 30;
+
+        c.drain(4);
+        c.run(300);
+
+        assertThat(c.count(state -> state.hasReplica(4))).isZero();
+        assertThat(c.copiesDiscarded).isZero();
     }
 
     @Test
