@@ -120,24 +120,13 @@ final class LastCopy {
         for (int id : after.readyBrokers()) {
             edit.ready(id, id == after.leader() || Blocker.runs(image, id));
         }
-        // A replica that lost its disk while there was no leader is marked as being added. That must not lower the
-        // minimum.
-        for (int id : after.brokersIn(after.addingMask() & ~after.readyMask())) {
-            if (after.resource().isReplicated()
-                    && mayHaveLostDisk(image, before, id)
-                    && edit.build().minReady() < after.resource().minReady()) {
-                edit.adding(id, false);
+        if (after.resource().isReplicated() && !before.isHandingOver()) {
+            // The minimum may have fallen, because a replica that has lost its disk is marked as being added.
+            for (int id : after.brokersIn(after.addingMask() & ~after.readyMask())) {
+                edit.adding(id, edit.build().minReady() >= after.resource().minReady());
             }
         }
         return edit.build();
-    }
-
-    /** A broker reports a new disk when it registers. The image lacks a registration of this decision, after which only an unclean election grants. */
-    private static boolean mayHaveLostDisk(MetadataImage image, PartitionState state, int id) {
-        return Blocker.of(image, state) != Blocker.NONE
-                || image.broker(id)
-                        .filter(broker -> broker.epoch() < state.leaderEpoch())
-                        .isEmpty();
     }
 
     private static PartitionState withReady(PartitionState state, int[] holders) {

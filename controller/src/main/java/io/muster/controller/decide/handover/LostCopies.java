@@ -50,7 +50,8 @@ final class LostCopies {
         MetadataImage image = transitions.image();
         PartitionEdit edit = withoutCopy(s, id).edit();
         Blocker blocker = Blocker.of(image, edit.build());
-        if (blocker != Blocker.NONE && blocker != Blocker.UNCONFIRMED && s.replicaCount() > 1) {
+        boolean keepsMinimum = s.resource().isReplicated() && s.isHandingOver();
+        if (blocker != Blocker.NONE && blocker != Blocker.UNCONFIRMED && s.replicaCount() > 1 && !keepsMinimum) {
             if (!s.isRemoving(id)) {
                 edit.adding(id, true);
             } else if (Blocker.blocksMoves(image, edit.build())) {

@@ -147,6 +147,49 @@ class RaisedMinimumTest {
     }
 
     @Test
+    void theLostDiskOfAMovesSourceDoesNotLowerTheMinimum() {
+        DurableCluster cluster = cluster(2, 2);
+        int leader = cluster.at(0).leader();
+        int source = cluster.at(0).replica(1);
+        cluster.reassign(0, leader, cluster.spare());
+        cluster.pause(true);
+        cluster.decider.settle();
+        cluster.kill(source, leader);
+        cluster.startBlank(source);
+        cluster.restart(leader);
+
+        cluster.pause(false);
+        cluster.decider.run(new GrantLeaderless());
+
+        assertThat(cluster.at(0).leader()).isEqualTo(leader);
+        assertThat(cluster.at(0).minReady()).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aNewReplicaThatLosesItsDataDuringAHandOverStillCounts(boolean isBlank) {
+        DurableCluster cluster = cluster(1, 1);
+        int leader = cluster.at(0).leader();
+        int first = leader % 4 + 1;
+        raise(cluster, 3, 2);
+        cluster.reassign(0, leader, first, first % 4 + 1);
+        admitNewReplica(cluster);
+        cluster.decider.run(new MoveLeader(
+                MovePartitionRequest.newBuilder().setResource("d").setTo(first).build()));
+
+        if (isBlank) {
+            cluster.kill(first);
+            cluster.startBlank(first);
+        } else {
+            cluster.loseData(first);
+        }
+        cluster.decider.agentsWork();
+
+        assertThat(cluster.at(0).leader()).isEqualTo(leader);
+        assertThat(cluster.at(0).minReady()).isEqualTo(2);
+    }
+
+    @Test
     void aMoveFromBeforeTheRaiseKeepsItsDeadSource() {
         DurableCluster cluster = cluster(2, 1);
         int source = cluster.at(0).replica(1);

@@ -39,6 +39,8 @@ public final class SimLogs {
 
     /** The last state in which each partition had a leader. */
     private final Map<Partition, PartitionState> lastLed = new HashMap<>();
+    /** The minimum of ready replicas under the last leader, or the lower one that an operator has set since. */
+    private final Map<Partition, Integer> minimums = new HashMap<>();
 
     /**
      * @param onCreated hears of each new partition
@@ -131,11 +133,11 @@ public final class SimLogs {
     void changed(PartitionState before, PartitionState after, Applied applied, Circumstances circumstances) {
         PartitionLog log = of(SimData.name(after));
         boolean isUnclean = Circumstances.isElectionWithoutReady(applied, before, after);
-        checkMinimum(before, after);
         boolean isGranted = after.leaderEpoch() > before.leaderEpoch();
         if (before.leader() != PartitionState.NONE) {
             lastLed.put(SimData.name(before), before);
         }
+        checkMinimum(before, after, applied);
         if (circumstances.acceptsLoss(applied, before, after)) {
             log.giveUp(applied.offset());
         } else if (isGranted && (isUnclean || Generation.isUnconfirmed(before, applied.offset()))) {
@@ -170,13 +172,21 @@ public final class SimLogs {
     }
 
     /** Only an operator may lower the number of copies that a write needs. */
-    private void checkMinimum(PartitionState before, PartitionState after) {
-        if (before.leader() != PartitionState.NONE && after.leader() != PartitionState.NONE) {
+    private void checkMinimum(PartitionState before, PartitionState after, Applied applied) {
+        Partition partition = SimData.name(after);
+        if (before.leader() != PartitionState.NONE) {
+            minimums.put(partition, before.minReady());
+        } else if (Generation.isUnconfirmed(before, applied.offset())
+                || (after.leader() != PartitionState.NONE && !before.hasReplica(after.leader()))) {
+            minimums.remove(partition); // a restore, or an unclean election of a broker without a replica
+        }
+        Integer minimum = minimums.computeIfPresent(
+                partition, (unused, old) -> Math.min(old, after.resource().minReady()));
+        if (minimum != null && after.leader() != PartitionState.NONE) {
             invariants.judge(
                     20,
-                    after.minReady()
-                            >= Math.min(before.minReady(), after.resource().minReady()),
-                    () -> "the minimum of ready replicas falls: " + before + " became " + after);
+                    after.minReady() >= minimum,
+                    () -> "the minimum of ready replicas falls from " + minimum + ": " + before + " became " + after);
         }
     }
 
