@@ -36,11 +36,11 @@ final class EligibleReplicas {
     }
 
     /**
-     * {@link PartitionState#minReady} never falls under a leader or during a hand-over. A new replica that has raised it keeps counting if it
-     * leaves the ready set before its move ends, and the source of a move that began before the raise stays.
+     * {@link PartitionState#minReady} never falls. A new replica that has raised it keeps counting if it leaves the ready set before its move
+     * ends, and the source of a move that began before the raise stays.
      */
     static PartitionState keepMinimum(PartitionState before, PartitionState after) {
-        if (!after.resource().isReplicated() || (after.leader() == PartitionState.NONE && !after.isHandingOver())) {
+        if (!after.resource().isReplicated() || after.leader() == PartitionState.NONE) {
             return after;
         }
         PartitionState kept = after;

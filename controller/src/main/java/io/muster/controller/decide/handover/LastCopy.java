@@ -100,7 +100,7 @@ final class LastCopy {
     private static PartitionState keepLast(
             MetadataImage image, Evidence evidence, PartitionState before, PartitionState after) {
         if (after.leader() != NONE) {
-            return before.leader() == NONE ? granted(image, before, after) : after;
+            return before.leader() == NONE ? granted(image, after) : after;
         }
         if (Blocker.blocksMoves(image, before)) {
             return before.edit()
@@ -115,15 +115,17 @@ final class LastCopy {
     }
 
     /** Writes begin again, so replicas that stayed ready while their brokers were fenced leave the ready set. */
-    private static PartitionState granted(MetadataImage image, PartitionState before, PartitionState after) {
+    private static PartitionState granted(MetadataImage image, PartitionState after) {
         PartitionEdit edit = after.edit();
         for (int id : after.readyBrokers()) {
             edit.ready(id, id == after.leader() || Blocker.runs(image, id));
         }
-        if (after.resource().isReplicated() && !before.isHandingOver()) {
-            // The minimum may have fallen, because a replica that has lost its disk is marked as being added.
-            for (int id : after.brokersIn(after.addingMask() & ~after.readyMask())) {
-                edit.adding(id, edit.build().minReady() >= after.resource().minReady());
+        // A replica that lost its disk while there was no leader is marked as being added. That must not lower the
+        // minimum.
+        for (int id : after.brokersIn(after.addingMask() & ~after.readyMask())) {
+            if (after.resource().isReplicated()
+                    && edit.build().minReady() < after.resource().minReady()) {
+                edit.adding(id, false);
             }
         }
         return edit.build();

@@ -50,8 +50,7 @@ final class LostCopies {
         MetadataImage image = transitions.image();
         PartitionEdit edit = withoutCopy(s, id).edit();
         Blocker blocker = Blocker.of(image, edit.build());
-        boolean keepsMinimum = s.resource().isReplicated() && s.isHandingOver();
-        if (blocker != Blocker.NONE && blocker != Blocker.UNCONFIRMED && s.replicaCount() > 1 && !keepsMinimum) {
+        if (blocker != Blocker.NONE && blocker != Blocker.UNCONFIRMED && s.replicaCount() > 1) {
             if (!s.isRemoving(id)) {
                 edit.adding(id, true);
             } else if (Blocker.blocksMoves(image, edit.build())) {

@@ -58,24 +58,6 @@ class RaisedMinimumTest {
     }
 
     @Test
-    void aHandOverDuringTheCopyDoesNotStopWrites() {
-        DurableCluster cluster = cluster(2, 1);
-        int follower = cluster.at(0).replica(1);
-        raise(cluster, 3, 3);
-        cluster.decider.balance();
-
-        cluster.decider.run(new MoveLeader(MovePartitionRequest.newBuilder()
-                .setResource("d")
-                .setTo(follower)
-                .build()));
-        cluster.decider.agentsWork();
-
-        assertThat(cluster.at(0).leader()).isEqualTo(follower);
-        assertThat(cluster.at(0).minReady()).isEqualTo(2);
-        assertThat(cluster.at(0).isBelowMinReady()).isFalse();
-    }
-
-    @Test
     void noWritePassesAnEligibleReplicaDuringTheCopy() {
         DurableCluster cluster = cluster(2, 1);
         int follower = cluster.at(0).replica(1);

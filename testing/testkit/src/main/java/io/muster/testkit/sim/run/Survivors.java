@@ -38,7 +38,7 @@ final class Survivors {
     /** By slot, the ready and eligible replicas when the partition last had a leader. */
     private final Map<Integer, List<Copy>> lastComplete = new HashMap<>();
 
-    /** By slot, the ready replicas that a write needs. A raised minimum counts once the partition has reached it. */
+    /** By slot, the ready replicas that a write needs. A raised minimum counts once the partition has reached it, or loses its leader during the copy. */
     private final Map<Integer, Integer> minimums = new HashMap<>();
 
     Survivors(SimCluster cluster) {
@@ -61,7 +61,9 @@ final class Survivors {
     }
 
     private void remember(@Nullable PartitionState state) {
-        if (state != null && state.leader() != PartitionState.NONE) {
+        if (state != null && state.leader() == PartitionState.NONE && state.isMoving()) {
+            minimums.merge(state.slot(), Math.min(state.resource().minReady(), state.replicaCount()), Math::max);
+        } else if (state != null && state.leader() != PartitionState.NONE) {
             if (state.readyCount() >= state.resource().minReady() || !minimums.containsKey(state.slot())) {
                 minimums.put(state.slot(), state.resource().minReady());
             }
