@@ -51,8 +51,10 @@ final class LostCopies {
         PartitionEdit edit = withoutCopy(s, id).edit();
         Blocker blocker = Blocker.of(image, edit.build());
         if (blocker != Blocker.NONE && blocker != Blocker.UNCONFIRMED && s.replicaCount() > 1) {
-            if (!s.isRemoving(id)) {
-                edit.adding(id, true);
+            boolean isNeeded = s.resource().isReplicated()
+                    && s.replicaCount() <= s.resource().minReady();
+            if (!s.isRemoving(id) || isNeeded) {
+                edit.removing(id, false).adding(id, true);
             } else if (Blocker.blocksMoves(image, edit.build())) {
                 edit.dropReplica(id); // otherwise its move goes on, and may need it again
             }

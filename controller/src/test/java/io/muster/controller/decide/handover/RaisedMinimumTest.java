@@ -172,6 +172,24 @@ class RaisedMinimumTest {
     }
 
     @Test
+    void aMoveFromBeforeTheRaiseKeepsASourceThatReturnsBlank() {
+        DurableCluster cluster = cluster(1, 1);
+        int source = cluster.at(0).leader();
+        cluster.start(OperationKind.DRAIN, source, false);
+        cluster.decider.balance();
+        int target = cluster.at(0).replica(1);
+        raise(cluster, 2, 2);
+        admitNewReplica(cluster);
+        cluster.kill(target, source);
+
+        cluster.startBlank(source);
+        cluster.restart(target);
+
+        assertThat(cluster.at(0).leader()).isEqualTo(target);
+        assertThat(cluster.at(0).minReady()).isEqualTo(2);
+    }
+
+    @Test
     void aMoveFromBeforeTheRaiseKeepsItsDeadSource() {
         DurableCluster cluster = cluster(2, 1);
         int source = cluster.at(0).replica(1);
