@@ -20,14 +20,14 @@ const PEAKS = ['unserved', 'moving'];
 const valueOf = (sample, key) => sample[key] === undefined ? '–' : number(Math.round(sample[key] * 10) / 10);
 
 /**
- * The sample under the cursor, or else the latest one. It can be 20 s older than the cards, so it has its time.
+ * The sample under the cursor, or else the latest one. The broker count can be 20 s older than that of the cards, so it has its time.
  * @param {Sample[]} samples
  * @param {string} key
  * @param {number | null | undefined} index
  */
 function sampled(samples, key, index) {
   const sample = samples.at(index ?? -1);
-  return sample?.[key] === undefined ? '–' : `${valueOf(sample, key)} near ${clock(sample.timeMs)}`;
+  return sample?.[key] === undefined ? '–' : valueOf(sample, key) + (key === 'brokersUp' ? ` near ${clock(sample.timeMs)}` : '');
 }
 
 /**
