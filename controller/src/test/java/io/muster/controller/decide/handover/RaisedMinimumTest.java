@@ -42,6 +42,16 @@ class RaisedMinimumTest {
                 new ChangeReadySets(state.leader(), cluster.decider.epoch(state.leader()), List.of(change.build())));
     }
 
+    /** Raises one replica to three with a minimum of two. Returns the new replica that has caught up. */
+    private static int raiseAndAdmitOneOfTwo(DurableCluster cluster) {
+        int leader = cluster.at(0).leader();
+        int first = leader % 4 + 1;
+        raise(cluster, 3, 2);
+        cluster.reassign(0, leader, first, first % 4 + 1);
+        admitNewReplica(cluster);
+        return first;
+    }
+
     @Test
     void theMinimumRisesWithEachReplicaThatHasCaughtUp() {
         DurableCluster cluster = cluster(1, 1);
@@ -74,11 +84,7 @@ class RaisedMinimumTest {
     @ValueSource(booleans = {false, true})
     void aNewReplicaThatFailsWhileAnotherIsCopyingStillCounts(boolean losesData) {
         DurableCluster cluster = cluster(1, 1);
-        int leader = cluster.at(0).leader();
-        int first = leader % 4 + 1;
-        raise(cluster, 3, 2);
-        cluster.reassign(0, leader, first, first % 4 + 1);
-        admitNewReplica(cluster);
+        int first = raiseAndAdmitOneOfTwo(cluster);
         assertThat(cluster.at(0).minReady()).isEqualTo(2);
 
         if (losesData) {
@@ -152,10 +158,7 @@ class RaisedMinimumTest {
     void aNewReplicaThatLosesItsDataDuringAHandOverStillCounts(boolean isBlank) {
         DurableCluster cluster = cluster(1, 1);
         int leader = cluster.at(0).leader();
-        int first = leader % 4 + 1;
-        raise(cluster, 3, 2);
-        cluster.reassign(0, leader, first, first % 4 + 1);
-        admitNewReplica(cluster);
+        int first = raiseAndAdmitOneOfTwo(cluster);
         cluster.decider.run(new MoveLeader(
                 MovePartitionRequest.newBuilder().setResource("d").setTo(first).build()));
 
