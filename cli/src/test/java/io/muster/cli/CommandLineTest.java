@@ -8,6 +8,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.muster.cli.output.ExitCodes;
+import io.muster.error.ErrorCode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Command lines against nodes that answer as told: words, JSON and exit codes. */
@@ -356,7 +358,7 @@ class CommandLineTest {
 
     @Test
     void anOverloadedControllerIsAskedAgain() {
-        controller.overloadedOnce = true;
+        controller.moveErrors.add(ErrorCode.OVERLOADED);
         Outcome outcome = at(controller.address(), "partitions", "move", "a/7", "--to", "2", "--timeout", "30s");
 
         assertThat(outcome.code()).as(outcome.err()).isZero();
@@ -390,6 +392,30 @@ class CommandLineTest {
 
         assertThat(outcome.code()).as(outcome.err()).isEqualTo(ExitCodes.UNKNOWN_OUTCOME);
         assertThat(outcome.err()).contains("--request-id");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"PERMISSION_DENIED", "INTERNAL"})
+    void aRetryThatFailsBeforeItsIdIsLookedUpLeavesTheOutcomeUnknown(ErrorCode error) {
+        controller.moveErrors.addAll(List.of(ErrorCode.UNKNOWN_OUTCOME, error));
+        Outcome outcome = at(controller.address(), "partitions", "move", "a/7", "--to", "2", "--timeout", "30s");
+
+        assertThat(outcome.code()).as(outcome.err()).isEqualTo(ExitCodes.UNKNOWN_OUTCOME);
+        assertThat(outcome.err()).contains("The reply is " + error, "--request-id");
+        assertThat(controller.moved).hasSize(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"PERMISSION_DENIED", "OVERLOADED PERMISSION_DENIED", "UNKNOWN_OUTCOME FAILED_PRECONDITION"})
+    void aRefusalThatCoversAllAttemptsIsFinal(String replies) {
+        for (String reply : replies.split(" ", -1)) {
+            controller.moveErrors.add(ErrorCode.valueOf(reply));
+        }
+        Outcome outcome = at(controller.address(), "partitions", "move", "a/7", "--to", "2", "--timeout", "30s");
+
+        assertThat(outcome.code()).as(outcome.err()).isEqualTo(ExitCodes.FAILED);
+        assertThat(outcome.err()).doesNotContain("--request-id");
+        assertThat(controller.moveErrors).isEmpty();
     }
 
     @Test

@@ -90,9 +90,11 @@ final class FakeNode implements AutoCloseable {
     volatile String controller = "";
     volatile boolean silent;
     volatile boolean closesOnChange;
-    volatile boolean overloadedOnce;
     volatile long appliedOffset;
     volatile long newestGeneration;
+    /** The replies to the next moves. */
+    final Deque<ErrorCode> moveErrors = new ConcurrentLinkedDeque<>();
+
     final List<DeleteResourceRequest> deleted = new CopyOnWriteArrayList<>();
     volatile long describeAfterMs;
     final List<ReadHistoryRequest> asked = new CopyOnWriteArrayList<>();
@@ -458,9 +460,9 @@ final class FakeNode implements AutoCloseable {
         public void movePartition(MovePartitionRequest request, StreamObserver<ChangeReply> observer) {
             if (!refuses(observer)) {
                 moved.add(request);
-                if (overloadedOnce && moved.size() == 1) {
-                    observer.onError(
-                            ErrorStatus.of(new MusterException(ErrorCode.OVERLOADED, "The queue is full."), ""));
+                ErrorCode error = moveErrors.poll();
+                if (error != null) {
+                    observer.onError(ErrorStatus.of(new MusterException(error, "The reply is " + error + "."), ""));
                     return;
                 }
                 if (closesOnChange) {

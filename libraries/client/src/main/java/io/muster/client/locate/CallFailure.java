@@ -69,6 +69,8 @@ final class CallFailure {
     static boolean settles(StatusRuntimeException e) {
         return switch (e.getStatus().getCode()) {
             case INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS -> true;
+            // Either can occur before the request id is looked up.
+            case PERMISSION_DENIED, INTERNAL -> false;
             default -> ErrorStatus.isAnswer(e) && ErrorStatus.codeOf(e).isRefusal();
         };
     }
