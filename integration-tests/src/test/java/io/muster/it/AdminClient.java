@@ -10,7 +10,6 @@ import io.muster.rpc.v1.AdminServiceGrpc;
 import io.muster.rpc.v1.AdminServiceGrpc.AdminServiceBlockingStub;
 import io.muster.testkit.history.Outcome;
 import java.net.ConnectException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
@@ -33,22 +32,28 @@ final class AdminClient implements AutoCloseable {
      * How a call ended.
      *
      * @param reply null unless OK
-     * @param reached false if nobody who was asked led the quorum and had room for it
+     * @param reached false if no controller examined the request: none led, had room for it, or granted access
      * @param defect what a controller called a defect of its own; empty if none did
      */
     record Answer<R>(Outcome outcome, @Nullable R reply, boolean reached, String defect) {}
 
-    private final List<ManagedChannel> channels = new ArrayList<>();
+    private final List<ManagedChannel> channels;
     private final Random random;
     private int preferred;
 
     AdminClient(List<NodeProcess> voters, Channels connecting, Random random) {
+        this(
+                voters.stream()
+                        .map(voter -> connecting
+                                .to(HostPort.format(voter.host(), voter.rpcPort()))
+                                .build())
+                        .toList(),
+                random);
+    }
+
+    AdminClient(List<ManagedChannel> channels, Random random) {
+        this.channels = channels;
         this.random = random;
-        for (NodeProcess voter : voters) {
-            channels.add(connecting
-                    .to(HostPort.format(voter.host(), voter.rpcPort()))
-                    .build());
-        }
     }
 
     /** Tries one voter after the other. Of calls whose outcome is open, every second is tried again. */
@@ -71,7 +76,9 @@ final class AdminClient implements AutoCloseable {
                     continue;
                 }
                 if (code != null && code.isRefusal()) {
-                    return new Answer<>(open ? Outcome.UNKNOWN : Outcome.REFUSED, null, true, "");
+                    // Access is checked before the request id. A step of the wall clock can invalidate a certificate.
+                    boolean examined = open || code != ErrorCode.PERMISSION_DENIED;
+                    return new Answer<>(open ? Outcome.UNKNOWN : Outcome.REFUSED, null, examined, "");
                 }
                 boolean reached = code != ErrorCode.NOT_CONTROLLER && !neverConnected(e);
                 if (reached && random.nextBoolean()) {
