@@ -25,7 +25,7 @@ final class HistoryRecorder implements BeatObserver {
         longestSilenceNanos = 0;
     }
 
-    /** @param reached false if nobody led the quorum; then it is no operation, though it must leave no trace */
+    /** @param reached false if no controller examined it; then it is no operation, though it must leave no trace */
     synchronized void add(Change change, boolean reached) {
         changes.add(change);
         operations += reached ? 1 : 0;

@@ -84,15 +84,19 @@ public final class AccessControl implements ServerInterceptor {
     }
 
     private <Q, A> ServerCall.Listener<Q> refuse(ServerCall<Q, A> call, @Nullable Peer peer, String problem) {
+        close(call, peer, problem, ErrorCode.PERMISSION_DENIED);
+        return new ServerCall.Listener<>() {};
+    }
+
+    private void close(ServerCall<?, ?> call, @Nullable Peer peer, String problem, ErrorCode code) {
         refusals.add(
                 Optional.ofNullable(peer).map(Peer::principal),
                 call.getMethodDescriptor().getFullMethodName(),
                 call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR),
                 problem);
         StatusRuntimeException status =
-                ErrorStatus.of(new MusterException(ErrorCode.PERMISSION_DENIED, "Access denied: " + problem + "."), "");
+                ErrorStatus.of(new MusterException(code, "Access denied: " + problem + "."), "");
         call.close(status.getStatus(), Objects.requireNonNullElseGet(status.getTrailers(), Metadata::new));
-        return new ServerCall.Listener<>() {};
     }
 
     /** A call that has passed, for as long as its certificate counts. */
@@ -111,7 +115,14 @@ public final class AccessControl implements ServerInterceptor {
             if (!call.isRefused()) {
                 String problem = peer.problem();
                 if (!problem.isEmpty() && call.refuse()) {
-                    AccessControl.this.refuse(call.unguarded(), peer, problem);
+                    // Ending the call does not stop a change that the service has received.
+                    boolean isChange =
+                            AccessTable.isChange(call.getMethodDescriptor().getFullMethodName());
+                    close(
+                            call.unguarded(),
+                            peer,
+                            problem,
+                            isChange ? ErrorCode.UNKNOWN_OUTCOME : ErrorCode.PERMISSION_DENIED);
                 }
             }
             return call.isRefused();

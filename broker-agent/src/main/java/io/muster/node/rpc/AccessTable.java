@@ -123,4 +123,10 @@ final class AccessTable {
     static Set<Principal.Kind> allowed(String method) {
         return ALLOWED.getOrDefault(method, Set.of());
     }
+
+    /** True if {@code method} is an administrative change. */
+    static boolean isChange(String method) {
+        return method.startsWith(AdminServiceGrpc.SERVICE_NAME + "/")
+                && !allowed(method).contains(VIEWER);
+    }
 }
