@@ -2,9 +2,12 @@ package io.muster.node.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServiceDescriptor;
+import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
 import io.muster.rpc.v1.AdminServiceGrpc;
+import io.muster.rpc.v1.ChangeOptions;
 import io.muster.rpc.v1.FeedServiceGrpc;
 import io.muster.rpc.v1.InspectionServiceGrpc;
 import io.muster.rpc.v1.LeaseServiceGrpc;
@@ -31,6 +34,19 @@ class AccessTableTest {
                         .map(MethodDescriptor::getFullMethodName)
                         .filter(method -> AccessTable.allowed(method).isEmpty()))
                 .isEmpty();
+    }
+
+    @Test
+    void theChangesAreTheMethodsWithChangeOptions() {
+        assertThat(AdminServiceGrpc.getServiceDescriptor().getMethods()).allSatisfy(method -> {
+            boolean hasOptions = ((ProtoMethodDescriptorSupplier) method.getSchemaDescriptor())
+                    .getMethodDescriptor().getInputType().getFields().stream()
+                            .anyMatch(field -> field.getJavaType() == JavaType.MESSAGE
+                                    && field.getMessageType().equals(ChangeOptions.getDescriptor()));
+            assertThat(AccessTable.isChange(method.getFullMethodName()))
+                    .as(method.getFullMethodName())
+                    .isEqualTo(hasOptions);
+        });
     }
 
     @Test
