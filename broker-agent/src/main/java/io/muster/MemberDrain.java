@@ -65,12 +65,10 @@ record MemberDrain(MusterAdmin admin, int nodeId) {
         try {
             Answers.await(change);
         } catch (MusterException e) {
-            // After a lost reply, the denial is the cause of an unknown outcome.
-            MusterException reply = e.getCause() instanceof MusterException cause ? cause : e;
-            if (reply.code() != ErrorCode.PERMISSION_DENIED) {
+            if (e.code() != ErrorCode.PERMISSION_DENIED) {
                 throw e;
             }
-            LOG.warn("Broker {} stays drained: {}", nodeId, reply.getMessage());
+            LOG.warn("Broker {} stays drained: {}", nodeId, e.getMessage());
         }
     }
 }

@@ -398,15 +398,22 @@ class CommandLineTest {
     @EnumSource(names = {"PERMISSION_DENIED", "INTERNAL"})
     void aRetryThatFailsBeforeItsIdIsLookedUpLeavesTheOutcomeUnknown(ErrorCode error) {
         controller.moveErrors.addAll(List.of(ErrorCode.UNKNOWN_OUTCOME, error));
+        controller.moveErrorMessage = "Access denied: the text of every release.";
         Outcome outcome = at(controller.address(), "partitions", "move", "a/7", "--to", "2", "--timeout", "30s");
 
         assertThat(outcome.code()).as(outcome.err()).isEqualTo(ExitCodes.UNKNOWN_OUTCOME);
-        assertThat(outcome.err()).contains("The reply is " + error, "--request-id");
+        assertThat(outcome.err()).contains(controller.moveErrorMessage, "--request-id");
         assertThat(controller.moved).hasSize(2);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"PERMISSION_DENIED", "OVERLOADED PERMISSION_DENIED", "UNKNOWN_OUTCOME FAILED_PRECONDITION"})
+    @ValueSource(
+            strings = {
+                "PERMISSION_DENIED",
+                "OVERLOADED PERMISSION_DENIED",
+                "UNKNOWN_OUTCOME FAILED_PRECONDITION",
+                "UNKNOWN_OUTCOME PERMISSION_DENIED"
+            })
     void aRefusalThatCoversAllAttemptsIsFinal(String replies) {
         for (String reply : replies.split(" ", -1)) {
             controller.moveErrors.add(ErrorCode.valueOf(reply));

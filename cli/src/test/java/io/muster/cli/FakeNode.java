@@ -95,6 +95,8 @@ final class FakeNode implements AutoCloseable {
     /** The replies to the next moves. */
     final Deque<ErrorCode> moveErrors = new ConcurrentLinkedDeque<>();
 
+    volatile String moveErrorMessage = "The move failed.";
+
     final List<DeleteResourceRequest> deleted = new CopyOnWriteArrayList<>();
     volatile long describeAfterMs;
     final List<ReadHistoryRequest> asked = new CopyOnWriteArrayList<>();
@@ -462,7 +464,7 @@ final class FakeNode implements AutoCloseable {
                 moved.add(request);
                 ErrorCode error = moveErrors.poll();
                 if (error != null) {
-                    observer.onError(ErrorStatus.of(new MusterException(error, "The reply is " + error + "."), ""));
+                    observer.onError(ErrorStatus.of(new MusterException(error, moveErrorMessage), ""));
                     return;
                 }
                 if (closesOnChange) {

@@ -95,7 +95,7 @@ public final class AccessControl implements ServerInterceptor {
                 call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR),
                 problem);
         StatusRuntimeException status =
-                ErrorStatus.of(new MusterException(code, "Access denied: " + problem + "."), "");
+                ErrorStatus.of(new MusterException(code, ErrorStatus.accessDenial(problem + ".")), "");
         call.close(status.getStatus(), Objects.requireNonNullElseGet(status.getTrailers(), Metadata::new));
     }
 

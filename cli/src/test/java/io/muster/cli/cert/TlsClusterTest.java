@@ -216,7 +216,8 @@ class TlsClusterTest {
                 .setFailures(FailurePolicy.newBuilder().setUncleanElection(true))
                 .build();
         assertThatThrownBy(() -> Answers.await(own.setPaused("task", true))).hasMessageContaining(key + "=true");
-        assertThatThrownBy(() -> Answers.await(own.deleteResource("task"))).hasMessageContaining(key + "=true");
+        assertThatThrownBy(() -> Answers.await(own.deleteResource("task")))
+                .hasMessageContainingAll("Access denied", key + "=true");
         assertThatThrownBy(() -> set(own, key, "true")).hasMessageContaining("node/2 may not call");
 
         try (Credentials dana =
@@ -245,7 +246,8 @@ class TlsClusterTest {
             Answers.await(own.deleteResource("task"));
             set(operator, key, "false");
         }
-        assertThatThrownBy(() -> Answers.await(own.deleteResource("task"))).hasMessageContaining(key + "=true");
+        assertThatThrownBy(() -> Answers.await(own.deleteResource("task")))
+                .hasMessageContainingAll("Access denied", key + "=true");
     }
 
     private static void set(MusterAdmin admin, String key, String value) {
@@ -549,7 +551,7 @@ class TlsClusterTest {
                         .build()),
                 own.changeOperation(ChangeOperationRequest.newBuilder().setId(1).build()),
                 own.setBrokerCordon(SetBrokerCordonRequest.newBuilder().setId(1).build()))) {
-            assertThatThrownBy(() -> Answers.await(refused)).hasMessageContaining("node/3 may only");
+            assertThatThrownBy(() -> Answers.await(refused)).hasMessageStartingWith("node/3 may only");
         }
     }
 
@@ -632,7 +634,7 @@ class TlsClusterTest {
                 MusterAdmin admin = MusterAdmin.connect(cluster.bootstrap(), TIMEOUT, eight)) {
             assertThatThrownBy(() -> Answers.await(admin.changeVoters(
                             ChangeVotersRequest.newBuilder().setAdd(8).build())))
-                    .hasMessageContainingAll("node/8 may only", "controller.quorum.auto.join.enable");
+                    .hasMessageContainingAll("Access denied: node/8 may only", "controller.quorum.auto.join.enable");
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.muster.controller.rpc.admin;
 
+import io.muster.client.transport.ErrorStatus;
 import io.muster.config.ClusterKeys;
 import io.muster.config.ConfigKey;
 import io.muster.config.ControllerKeys;
@@ -21,6 +22,7 @@ import io.muster.security.Principal;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /** What the holder of a node's certificate may change. Operators, and callers without TLS, pass. Stateless. */
 final class NodeRights {
@@ -64,10 +66,10 @@ final class NodeRights {
         require(node -> !node.isShared(), "run brokers, not voters.");
         boolean removesTheLiving = request.hasRemove()
                 && voters.stream().anyMatch(voter -> voter.nodeId() == request.getRemove() && voter.isRunning());
-        require(
+        requireNow(
                 node -> request.hasAdd() && node.isNode(request.getAdd()) && !removesTheLiving,
                 "add itself as a voter, or replace a voter that does not respond.");
-        require(
+        requireNow(
                 node -> own.get(QuorumKeys.AUTO_JOIN) || voters.stream().anyMatch(voter -> node.isNode(voter.nodeId())),
                 "become a voter if the voters have controller.quorum.auto.join.enable=true. Set that, or run 'muster quorum add-voter "
                         + request.getAdd() + "'.");
@@ -80,7 +82,7 @@ final class NodeRights {
                 && image.resource(request.getName())
                         .filter(resource -> resource.policy().failures().getUncleanElection())
                         .isEmpty();
-        require(
+        requireNow(
                 node -> !request.getAcceptLoss() && !enablesUncleanElection,
                 "alter, pause, resume and delete resources; accepting data loss and enabling unclean election require an "
                         + "operator's certificate.");
@@ -89,7 +91,7 @@ final class NodeRights {
     /** @param own the settings of the controller's node */
     static void checkManagesResources(MetadataImage image, Settings own) {
         ConfigKey<Boolean> key = ControllerKeys.MEMBERS_MANAGE_RESOURCES;
-        require(
+        requireNow(
                 node -> ClusterKeys.over(own, image.settings().values()).get(key),
                 "create resources. An operator can permit nodes to alter, pause, resume and delete them: 'muster settings set "
                         + key.name() + "=true'.");
@@ -101,11 +103,21 @@ final class NodeRights {
                 && brokers.stream().allMatch(node::isNode);
     }
 
+    /** For a right that is the same for all attempts of a request. */
     private static void require(Predicate<Principal> isAllowed, String what) {
+        require(isAllowed, what, UnaryOperator.identity());
+    }
+
+    /** For a right that depends on settings or state, so that an earlier attempt may have had it. */
+    private static void requireNow(Predicate<Principal> isAllowed, String what) {
+        require(isAllowed, what, ErrorStatus::accessDenial);
+    }
+
+    private static void require(Predicate<Principal> isAllowed, String what, UnaryOperator<String> message) {
         Caller.current()
                 .filter(caller -> caller.kind() != Principal.Kind.OPERATOR && !isAllowed.test(caller))
                 .ifPresent(caller -> {
-                    throw new MusterException(ErrorCode.PERMISSION_DENIED, caller + " may only " + what);
+                    throw new MusterException(ErrorCode.PERMISSION_DENIED, message.apply(caller + " may only " + what));
                 });
     }
 }

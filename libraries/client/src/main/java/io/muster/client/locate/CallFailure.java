@@ -69,8 +69,9 @@ final class CallFailure {
     static boolean settles(StatusRuntimeException e) {
         return switch (e.getStatus().getCode()) {
             case INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS -> true;
-            // Either can occur before the request id is looked up.
-            case PERMISSION_DENIED, INTERNAL -> false;
+            case PERMISSION_DENIED -> ErrorStatus.isAnswer(e) && !ErrorStatus.isAccessDenial(e);
+            // It can occur before the request id is looked up.
+            case INTERNAL -> false;
             default -> ErrorStatus.isAnswer(e) && ErrorStatus.codeOf(e).isRefusal();
         };
     }

@@ -26,6 +26,9 @@ public final class ErrorStatus {
     private static final Metadata.Key<String> BROKER_SHORTAGE =
             Metadata.Key.of("muster-broker-shortage", Metadata.ASCII_STRING_MARSHALLER);
 
+    /** Marks a denial by its text and not by a trailer, because the nodes of every release send this text. */
+    private static final String ACCESS_DENIED = "Access denied: ";
+
     /** A client resets a call whose trailers exceed 8 KB, and then cannot tell that its request was rejected. */
     private static final int DESCRIPTION_BYTES_MAX = 6_000;
 
@@ -58,6 +61,16 @@ public final class ErrorStatus {
     /** True if a call failed with a reply made by {@link #ofBrokerShortage}. */
     public static boolean isBrokerShortage(MusterException failure) {
         return failure.getCause() instanceof StatusRuntimeException reply && trailer(reply, BROKER_SHORTAGE) != null;
+    }
+
+    /** The message of a denial that precedes the lookup of the request id, and that an earlier attempt may have passed. */
+    public static String accessDenial(String problem) {
+        return ACCESS_DENIED + problem;
+    }
+
+    /** True if the reply has a message made by {@link #accessDenial}. */
+    public static boolean isAccessDenial(StatusRuntimeException reply) {
+        return String.valueOf(reply.getStatus().getDescription()).startsWith(ACCESS_DENIED);
     }
 
     private static String description(MusterException error) {
