@@ -9,6 +9,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.muster.cli.output.ExitCodes;
 import io.muster.error.ErrorCode;
+import io.muster.error.MusterException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -358,7 +359,7 @@ class CommandLineTest {
 
     @Test
     void anOverloadedControllerIsAskedAgain() {
-        controller.moveErrors.add(ErrorCode.OVERLOADED);
+        controller.moveErrors.add(new MusterException(ErrorCode.OVERLOADED, "The queue is full."));
         Outcome outcome = at(controller.address(), "partitions", "move", "a/7", "--to", "2", "--timeout", "30s");
 
         assertThat(outcome.code()).as(outcome.err()).isZero();
@@ -397,13 +398,31 @@ class CommandLineTest {
     @ParameterizedTest
     @EnumSource(names = {"PERMISSION_DENIED", "INTERNAL"})
     void aRetryThatFailsBeforeItsIdIsLookedUpLeavesTheOutcomeUnknown(ErrorCode error) {
-        controller.moveErrors.addAll(List.of(ErrorCode.UNKNOWN_OUTCOME, error));
-        controller.moveErrorMessage = "Access denied: the text of every release.";
+        controller.moveErrors.add(new MusterException(ErrorCode.UNKNOWN_OUTCOME, "The controller has changed."));
+        controller.moveErrors.add(new MusterException(error, FakeNode.REVOKED));
         Outcome outcome = at(controller.address(), "partitions", "move", "a/7", "--to", "2", "--timeout", "30s");
 
         assertThat(outcome.code()).as(outcome.err()).isEqualTo(ExitCodes.UNKNOWN_OUTCOME);
-        assertThat(outcome.err()).contains(controller.moveErrorMessage, "--request-id");
+        assertThat(outcome.err()).contains(FakeNode.REVOKED, "--request-id");
         assertThat(controller.moved).hasSize(2);
+    }
+
+    @Test
+    void aChangeThatLostAccessIsNotRetried() {
+        controller.moveErrors.add(new MusterException(ErrorCode.UNKNOWN_OUTCOME, FakeNode.REVOKED));
+        Outcome outcome = at(controller.address(), "partitions", "move", "a/7", "--to", "2", "--timeout", "30s");
+
+        assertThat(outcome.code()).as(outcome.err()).isEqualTo(ExitCodes.UNKNOWN_OUTCOME);
+        assertThat(outcome.err()).contains(FakeNode.REVOKED, "--request-id");
+        assertThat(controller.moved).hasSize(1);
+    }
+
+    @Test
+    void aRevokedCallerIsNotToldToChangeTheAddress() {
+        controller.deniesAccess = true;
+        Outcome outcome = at(controller.address(), "brokers", "list");
+
+        assertThat(outcome.err()).contains(FakeNode.REVOKED + " It may be").doesNotContain("--bootstrap");
     }
 
     @ParameterizedTest
@@ -416,7 +435,7 @@ class CommandLineTest {
             })
     void aRefusalThatCoversAllAttemptsIsFinal(String replies) {
         for (String reply : replies.split(" ", -1)) {
-            controller.moveErrors.add(ErrorCode.valueOf(reply));
+            controller.moveErrors.add(new MusterException(ErrorCode.valueOf(reply), "The move failed."));
         }
         Outcome outcome = at(controller.address(), "partitions", "move", "a/7", "--to", "2", "--timeout", "30s");
 

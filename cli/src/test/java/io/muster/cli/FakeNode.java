@@ -74,6 +74,8 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** A node on loopback that says what a test tells it to; in the test's own process. Thread-safe. */
 final class FakeNode implements AutoCloseable {
+    /** As released nodes word it. */
+    static final String REVOKED = "Access denied: operator/anna is revoked.";
 
     private final int id;
     private final Server server;
@@ -93,9 +95,9 @@ final class FakeNode implements AutoCloseable {
     volatile long appliedOffset;
     volatile long newestGeneration;
     /** The replies to the next moves. */
-    final Deque<ErrorCode> moveErrors = new ConcurrentLinkedDeque<>();
+    final Deque<MusterException> moveErrors = new ConcurrentLinkedDeque<>();
 
-    volatile String moveErrorMessage = "The move failed.";
+    volatile boolean deniesAccess;
 
     final List<DeleteResourceRequest> deleted = new CopyOnWriteArrayList<>();
     volatile long describeAfterMs;
@@ -149,6 +151,10 @@ final class FakeNode implements AutoCloseable {
     private final class Node extends NodeServiceGrpc.NodeServiceImplBase {
         @Override
         public void describeNode(DescribeNodeRequest request, StreamObserver<DescribeNodeReply> observer) {
+            if (deniesAccess) {
+                observer.onError(ErrorStatus.of(new MusterException(ErrorCode.PERMISSION_DENIED, REVOKED), ""));
+                return;
+            }
             DescribeNodeReply reply = DescribeNodeReply.newBuilder()
                     .setNodeId(id)
                     .setControllerId(controllerId)
@@ -462,9 +468,9 @@ final class FakeNode implements AutoCloseable {
         public void movePartition(MovePartitionRequest request, StreamObserver<ChangeReply> observer) {
             if (!refuses(observer)) {
                 moved.add(request);
-                ErrorCode error = moveErrors.poll();
+                MusterException error = moveErrors.poll();
                 if (error != null) {
-                    observer.onError(ErrorStatus.of(new MusterException(error, moveErrorMessage), ""));
+                    observer.onError(ErrorStatus.of(error, ""));
                     return;
                 }
                 if (closesOnChange) {

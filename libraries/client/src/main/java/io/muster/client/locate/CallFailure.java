@@ -90,7 +90,9 @@ final class CallFailure {
     /** True if Muster replied that a retry may succeed. */
     static boolean isWorthRepeating(StatusRuntimeException e) {
         ErrorCode code = ErrorStatus.codeOf(e);
-        return ErrorStatus.isAnswer(e) && (code == ErrorCode.UNKNOWN_OUTCOME || code == ErrorCode.OVERLOADED);
+        return ErrorStatus.isAnswer(e)
+                && !ErrorStatus.isAccessDenial(e)
+                && (code == ErrorCode.UNKNOWN_OUTCOME || code == ErrorCode.OVERLOADED);
     }
 
     /** True if the address belongs to something other than a Muster node. */

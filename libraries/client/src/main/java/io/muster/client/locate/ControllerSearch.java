@@ -3,6 +3,7 @@ package io.muster.client.locate;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.muster.client.transport.ErrorStatus;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.net.HostPort;
@@ -152,7 +153,7 @@ final class ControllerSearch {
                 unreachable.remove(question.node());
             }
         }
-        refused |= CallFailure.isRefusedCertificate(e);
+        refused |= CallFailure.isRefusedCertificate(e) || ErrorStatus.isAccessDenial(e);
         mayRequireTls |= CallFailure.mayRequireTls(e);
         if (isTimeout) {
             tooSlow = true;
@@ -187,7 +188,7 @@ final class ControllerSearch {
             }
         }
         String tried = failures.entrySet().stream()
-                .map(e -> e.getKey() + ": " + e.getValue())
+                .map(e -> e.getKey() + ": " + e.getValue().replaceFirst("\\.$", ""))
                 .collect(Collectors.joining("; "));
         String within = " within " + Lengths.words(timeout) + " (" + tried + ").";
         if (everAnswered) {

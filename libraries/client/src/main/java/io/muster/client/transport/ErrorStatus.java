@@ -26,7 +26,7 @@ public final class ErrorStatus {
     private static final Metadata.Key<String> BROKER_SHORTAGE =
             Metadata.Key.of("muster-broker-shortage", Metadata.ASCII_STRING_MARSHALLER);
 
-    /** Marks a denial by its text and not by a trailer, because the nodes of every release send this text. */
+    /** Marks a denial by its text and not by a trailer, because released nodes send this text for a certificate. */
     private static final String ACCESS_DENIED = "Access denied: ";
 
     /** A client resets a call whose trailers exceed 8 KB, and then cannot tell that its request was rejected. */
