@@ -62,6 +62,8 @@ public final class CommitTeller {
     /** Looked up here, so that another version of Ratis fails the start and not the first election. */
     private final Field scheduler = RatisReflection.field(GrpcLogAppender.class, "scheduler");
 
+    private final Field caughtUp = RatisReflection.field(RatisReflection.type("FollowerInfoImpl"), "caughtUp");
+
     private final long intervalMs;
 
     private final Supplier<Optional<LogEntryProto>> committedVoters;
@@ -125,6 +127,10 @@ public final class CommitTeller {
 
         @Override
         public LogAppender newLogAppender(RaftServer.Division division, LeaderState leader, FollowerInfo follower) {
+            // Ratis takes the follower of a restarted appender for a new voter, and drops it when a voter change fails.
+            if (division.getRaftConf().getPeer(follower.getId()) != null) {
+                RatisReflection.write(teller.caughtUp, follower, true);
+            }
             LogAppender appender = new Appender(division, leader, follower, teller);
             teller.appenders.put(follower.getId(), appender);
             return appender;

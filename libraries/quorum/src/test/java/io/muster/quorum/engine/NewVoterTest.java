@@ -7,11 +7,14 @@ import static org.awaitility.Awaitility.await;
 import io.muster.metadata.log.VoterSeat;
 import io.muster.quorum.engine.QuorumHarness.Node;
 import io.muster.quorum.wire.RatisIds;
+import io.muster.quorum.wire.RatisReflection;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -21,6 +24,8 @@ import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
@@ -65,6 +70,33 @@ class NewVoterTest {
             quorum.awaitOffset(leader.log.image().nextOffset());
             await().until(added.log::isMember);
         }
+    }
+
+    @Test
+    void aFailedAdditionDoesNotEndReplicationToAVoterWhoseAppenderWasRestarted() throws Exception {
+        try (var quorum = new QuorumHarness(dir, 3, settings -> settings)) {
+            Node leader = quorum.startAndElect();
+            QuorumHarness.appendMany(leader, 1);
+            restartAnAppender(leader);
+            List<VoterSeat> before = leader.log.seats();
+            List<VoterSeat> next = new ArrayList<>(before);
+            next.add(new VoterSeat(RatisIds.newcomer(4), 4, "127.0.0.1:" + QuorumHarness.freePort()));
+
+            var change = leader.log.changeVoters(before, next).toCompletableFuture();
+            assertThatThrownBy(() -> change.get(30, TimeUnit.SECONDS)).hasMessageContaining("did not catch up");
+
+            QuorumHarness.appendMany(leader, 1);
+            quorum.awaitOffset(leader.log.image().nextOffset());
+        }
+    }
+
+    /** As Ratis does after an exception in the appender's thread. */
+    private static void restartAnAppender(Node leader) {
+        Object role = RatisReflection.part(leader.log.division(), "role");
+        var state = (LeaderState) ((AtomicReference<?>) RatisReflection.part(role, "leaderState")).get();
+        state.restart((LogAppender) ((Iterable<?>) RatisReflection.part(state, "senders"))
+                .iterator()
+                .next());
     }
 
     private static Path firstSegment(Node node) throws Exception {
