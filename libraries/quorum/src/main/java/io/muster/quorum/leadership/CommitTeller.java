@@ -127,9 +127,12 @@ public final class CommitTeller {
 
         @Override
         public LogAppender newLogAppender(RaftServer.Division division, LeaderState leader, FollowerInfo follower) {
-            // Ratis takes the follower of a restarted appender for a new voter, and drops it when a voter change fails.
-            if (division.getRaftConf().getPeer(follower.getId()) != null) {
+            // Ratis takes the follower of a restarted appender for a new voter: it resends the whole log, and drops
+            // the appender when a voter change fails. Start it as at the beginning of a term.
+            if (leader.isFollowerBootstrapping(follower)
+                    && division.getRaftConf().getPeer(follower.getId()) != null) {
                 RatisReflection.write(teller.caughtUp, follower, true);
+                follower.setNextIndex(division.getRaftLog().getNextIndex());
             }
             LogAppender appender = new Appender(division, leader, follower, teller);
             teller.appenders.put(follower.getId(), appender);

@@ -90,7 +90,24 @@ class NewVoterTest {
         }
     }
 
-    /** As Ratis does after an exception in the appender's thread. */
+    @Test
+    void aRestartedAppenderSendsTheEntriesThatItsVoterLacks() throws Exception {
+        try (var quorum = new QuorumHarness(dir, 3, settings -> settings)) {
+            Node leader = quorum.startAndElect();
+            int id = leader.storage.identity().nodeId() % 3 + 1;
+            quorum.stop(id);
+            QuorumHarness.appendMany(leader, 50);
+            restartAnAppender(leader);
+            restartAnAppender(leader);
+            QuorumHarness.appendMany(leader, 1);
+
+            quorum.start(id);
+
+            quorum.awaitOffset(leader.log.image().nextOffset());
+        }
+    }
+
+    /** The oldest one, as Ratis does after an exception in the appender's thread. */
     private static void restartAnAppender(Node leader) {
         Object role = RatisReflection.part(leader.log.division(), "role");
         var state = (LeaderState) ((AtomicReference<?>) RatisReflection.part(role, "leaderState")).get();
