@@ -129,12 +129,13 @@ public final class CommitTeller {
         public LogAppender newLogAppender(RaftServer.Division division, LeaderState leader, FollowerInfo follower) {
             // Ratis takes the follower of a restarted appender for a new voter: it resends the whole log, and drops
             // the appender when a voter change fails. Start it as at the beginning of a term.
-            if (leader.isFollowerBootstrapping(follower)
-                    && division.getRaftConf().getPeer(follower.getId()) != null) {
+            boolean isRestart = leader.isFollowerBootstrapping(follower)
+                    && division.getRaftConf().getPeer(follower.getId()) != null;
+            if (isRestart) {
                 RatisReflection.write(teller.caughtUp, follower, true);
                 follower.setNextIndex(division.getRaftLog().getNextIndex());
             }
-            LogAppender appender = new Appender(division, leader, follower, teller);
+            LogAppender appender = new Appender(division, leader, follower, teller, isRestart);
             teller.appenders.put(follower.getId(), appender);
             return appender;
         }
@@ -151,6 +152,7 @@ public final class CommitTeller {
         private final Supplier<Optional<LogEntryProto>> committedVoters;
         private final StagingGate staging;
         private final CreationSeries series;
+        private final boolean isRestart;
         private volatile long told = -1;
         private volatile @Nullable Timestamp awaitsEntrySince;
 
@@ -160,8 +162,14 @@ public final class CommitTeller {
         /** Ratis's own heartbeat trigger is cleared outside the lock, so it misses the failure of the second of two streams. */
         private volatile boolean needsNewStream;
 
-        Appender(RaftServer.Division division, LeaderState leader, FollowerInfo follower, CommitTeller teller) {
+        Appender(
+                RaftServer.Division division,
+                LeaderState leader,
+                FollowerInfo follower,
+                CommitTeller teller,
+                boolean isRestart) {
             super(division, leader, follower);
+            this.isRestart = isRestart;
             this.intervalMs = teller.intervalMs;
             this.committedVoters = teller.committedVoters;
             this.staging = teller.staging;
@@ -182,7 +190,7 @@ public final class CommitTeller {
                     staging.add(this);
                 }
                 super.run();
-            } catch (IOException | RuntimeException e) {
+            } catch (IOException | RuntimeException | Error e) {
                 if (isAddingItsFollower()) {
                     LOG.warn("Could not send the log to the new voter {}: {}", getFollowerId(), e.toString());
                 }
@@ -213,6 +221,18 @@ public final class CommitTeller {
             staging.update(this);
             // A busy leader checks the progress of a new voter only after this event.
             getLeaderState().onFollowerSuccessAppendEntries(getFollower());
+        }
+
+        /** The previous appender may have failed on an unreadable segment, so a snapshot replaces the entries that it covers. */
+        @Override
+        public @Nullable SnapshotInfo shouldInstallSnapshot() {
+            if (isRestart && !getFollower().hasAttemptedToInstallSnapshot()) {
+                SnapshotInfo latest = getServer().getStateMachine().getLatestSnapshot();
+                if (latest != null && getFollower().getNextIndex() <= latest.getIndex()) {
+                    return latest;
+                }
+            }
+            return super.shouldInstallSnapshot();
         }
 
         /** Ratis would send its newest configuration, which the follower stores as committed although a later leader may discard it. */

@@ -107,6 +107,34 @@ class NewVoterTest {
         }
     }
 
+    @Test
+    void aVoterBehindAnUnreadableSegmentGetsASnapshot() throws Exception {
+        try (var quorum = new QuorumHarness(
+                dir, 3, settings -> settings.withSegmentBytes(64 << 10).withSnapshots(100_000, 100_000))) {
+            Node leader = quorum.startAndElect();
+            int id = leader.storage.identity().nodeId() % 3 + 1;
+            quorum.stop(id);
+            for (int i = 0; i < 60; i++) {
+                QuorumHarness.appendMany(leader, 50);
+            }
+            long end = leader.log.image().nextOffset();
+            List<Integer> others = List.of(id % 3 + 1, (id + 1) % 3 + 1);
+            for (int other : others) {
+                await().until(() -> quorum.node(other).log.image().nextOffset() == end);
+                quorum.node(other).log.takeSnapshot().toCompletableFuture().get();
+            }
+            others.forEach(quorum::stop); // evicts the segments from the cache
+            for (int other : others) {
+                Files.delete(firstSegment(quorum.start(other)));
+            }
+            quorum.awaitLeader();
+
+            quorum.start(id);
+
+            quorum.awaitOffset(end);
+        }
+    }
+
     /** The oldest one, as Ratis does after an exception in the appender's thread. */
     private static void restartAnAppender(Node leader) {
         Object role = RatisReflection.part(leader.log.division(), "role");
