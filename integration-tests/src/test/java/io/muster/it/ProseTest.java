@@ -42,6 +42,7 @@ class ProseTest {
     private static final List<Exemption> EXEMPTIONS = List.of(
             new Exemption("MigrateOperatorFences", 1, "a released log format marks these fences only in the reason"),
             new Exemption("Plan", 1, "plan files and controllers of released versions state problems only as text"),
+            new Exemption("ErrorStatus", 1, "released nodes mark a denied certificate only in the message"),
             new Exemption("RestartPlan", 1, "it removes the final period of a quoted reason"),
             new Exemption("CallFailure", 9, "messages of gRPC and the JDK"),
             new Exemption("Refusals", 1, "a message of the JDK"),
