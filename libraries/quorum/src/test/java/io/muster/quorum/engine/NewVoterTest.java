@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
@@ -138,7 +139,8 @@ class NewVoterTest {
     /** The oldest one, as Ratis does after an exception in the appender's thread. */
     private static void restartAnAppender(Node leader) {
         Object role = RatisReflection.part(leader.log.division(), "role");
-        var state = (LeaderState) ((AtomicReference<?>) RatisReflection.part(role, "leaderState")).get();
+        var current = (AtomicReference<?>) RatisReflection.part(role, "leaderState");
+        var state = (LeaderState) Objects.requireNonNull(current.get(), "The node does not lead");
         state.restart((LogAppender) ((Iterable<?>) RatisReflection.part(state, "senders"))
                 .iterator()
                 .next());
