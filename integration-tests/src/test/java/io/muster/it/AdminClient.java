@@ -77,7 +77,7 @@ final class AdminClient implements AutoCloseable {
                 }
                 if (code != null && code.isRefusal()) {
                     // Access is checked before the request id. A step of the wall clock can invalidate a certificate.
-                    boolean examined = open || code != ErrorCode.PERMISSION_DENIED;
+                    boolean examined = open || !ErrorStatus.isAccessDenial(e);
                     return new Answer<>(open ? Outcome.UNKNOWN : Outcome.REFUSED, null, examined, "");
                 }
                 boolean reached = code != ErrorCode.NOT_CONTROLLER && !neverConnected(e);

@@ -18,24 +18,28 @@ import org.junit.jupiter.api.Test;
 /** Which refusals the nemesis records as "not applied". The checker fails the run if such a change is in the log. */
 class RecordingClientTest {
     private static final long OFFSET = 7;
+    private static final MusterException ACCESS_DENIAL =
+            new MusterException(ErrorCode.PERMISSION_DENIED, ErrorStatus.accessDenial("The certificate has expired."));
 
     @Test
     void aRepeatThatIsDeniedAccessSaysNothingAboutTheFirstRequest() {
-        assertThat(outcomes(1, ErrorCode.PERMISSION_DENIED)).containsExactly(Outcome.OK);
+        assertThat(outcomes(1, ACCESS_DENIAL)).containsExactly(Outcome.OK);
     }
 
     @Test
     void aRepeatThatTheControllerRefusesIsRecorded() {
-        assertThat(outcomes(1, ErrorCode.FAILED_PRECONDITION)).containsExactly(Outcome.OK, Outcome.REFUSED);
+        for (ErrorCode code : List.of(ErrorCode.FAILED_PRECONDITION, ErrorCode.PERMISSION_DENIED)) {
+            assertThat(outcomes(1, new MusterException(code, "refused"))).containsExactly(Outcome.OK, Outcome.REFUSED);
+        }
     }
 
     @Test
     void aFirstRequestThatIsDeniedAccessIsRecorded() {
-        assertThat(outcomes(0, ErrorCode.PERMISSION_DENIED)).containsExactly(Outcome.REFUSED);
+        assertThat(outcomes(0, ACCESS_DENIAL)).containsExactly(Outcome.REFUSED);
     }
 
     /** Requests one change, and repeats it if it is acknowledged. The replies are made here, so the channel never connects. */
-    private static List<Outcome> outcomes(int acknowledged, ErrorCode then) {
+    private static List<Outcome> outcomes(int acknowledged, MusterException then) {
         Random alwaysRepeats = new Random() {
             @Override
             public int nextInt(int bound) {
@@ -51,7 +55,7 @@ class RecordingClientTest {
                         if (calls.getAndIncrement() < acknowledged) {
                             return OFFSET;
                         }
-                        throw ErrorStatus.of(new MusterException(then, "refused"), "");
+                        throw ErrorStatus.of(then, "");
                     });
         }
         assertThat(calls).hasValue(acknowledged + 1);
