@@ -35,7 +35,7 @@ import org.apache.ratis.server.leader.LogAppender;
  */
 public final class CommitTeller {
     /** The latest appender for each follower. Appenders of an earlier leadership do nothing until they are replaced. */
-    private final Map<RaftPeerId, LogAppender> appenders = new ConcurrentHashMap<>();
+    private final Map<RaftPeerId, LeaderAppender> appenders = new ConcurrentHashMap<>();
 
     private final StagingGate staging = new StagingGate();
     private final CreationSeries series = new CreationSeries();
@@ -76,7 +76,10 @@ public final class CommitTeller {
 
     /** The appenders of the present leadership, including those for voters that are catching up to be added. */
     List<LogAppender> runningAppenders() {
-        return appenders.values().stream().filter(LogAppender::isRunning).toList();
+        return appenders.values().stream()
+                .filter(LogAppender::isRunning)
+                .map(LogAppender.class::cast)
+                .toList();
     }
 
     /** Connects this object to the server that is built with {@code parameters} and {@link Transport}. */
@@ -117,7 +120,8 @@ public final class CommitTeller {
                 RatisReflection.write(teller.caughtUp, follower, true);
                 follower.setNextIndex(division.getRaftLog().getNextIndex());
             }
-            LogAppender appender = new LeaderAppender(
+            LeaderAppender previous = teller.appenders.get(follower.getId());
+            var appender = new LeaderAppender(
                     division,
                     leader,
                     follower,
@@ -125,7 +129,7 @@ public final class CommitTeller {
                     teller.committedVoters,
                     teller.staging,
                     teller.series,
-                    isRestart);
+                    isRestart && previous != null && previous.couldNotReadLog());
             RatisReflection.write(teller.scheduler, appender, teller.timeouts);
             teller.appenders.put(follower.getId(), appender);
             return appender;

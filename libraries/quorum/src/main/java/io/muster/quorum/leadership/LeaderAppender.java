@@ -37,7 +37,8 @@ final class LeaderAppender extends GrpcLogAppender {
     private final Supplier<Optional<LogEntryProto>> committedVoters;
     private final StagingGate staging;
     private final CreationSeries series;
-    private final boolean isRestart;
+    private final boolean prefersSnapshot;
+    private volatile boolean couldNotReadLog;
     private volatile long told = -1;
     private volatile @Nullable Timestamp awaitsEntrySince;
 
@@ -55,9 +56,9 @@ final class LeaderAppender extends GrpcLogAppender {
             Supplier<Optional<LogEntryProto>> committedVoters,
             StagingGate staging,
             CreationSeries series,
-            boolean isRestart) {
+            boolean prefersSnapshot) {
         super(division, leader, follower);
-        this.isRestart = isRestart;
+        this.prefersSnapshot = prefersSnapshot;
         this.intervalMs = intervalMs;
         this.committedVoters = committedVoters;
         this.staging = staging;
@@ -78,6 +79,7 @@ final class LeaderAppender extends GrpcLogAppender {
             }
             super.run();
         } catch (IOException | RuntimeException | Error e) {
+            couldNotReadLog = e instanceof RaftLogIOException;
             if (isAddingItsFollower()) {
                 LOG.warn("Could not send the log to the new voter {}: {}", getFollowerId(), e.toString());
             }
@@ -89,6 +91,10 @@ final class LeaderAppender extends GrpcLogAppender {
         } finally {
             staging.remove(this);
         }
+    }
+
+    boolean couldNotReadLog() {
+        return couldNotReadLog;
     }
 
     /** Ratis calls this after each request and reply, without a lock. */
@@ -110,10 +116,10 @@ final class LeaderAppender extends GrpcLogAppender {
         getLeaderState().onFollowerSuccessAppendEntries(getFollower());
     }
 
-    /** The previous appender may have failed on an unreadable segment, so a snapshot replaces the entries that it covers. */
+    /** If the previous appender failed on an unreadable segment, a snapshot replaces the entries that it covers. */
     @Override
     public @Nullable SnapshotInfo shouldInstallSnapshot() {
-        if (isRestart && !getFollower().hasAttemptedToInstallSnapshot()) {
+        if (prefersSnapshot && !getFollower().hasAttemptedToInstallSnapshot()) {
             SnapshotInfo latest = getServer().getStateMachine().getLatestSnapshot();
             if (latest != null && getFollower().getNextIndex() <= latest.getIndex()) {
                 return latest;

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.muster.metadata.log.VoterSeat;
 import io.muster.quorum.engine.QuorumHarness.Node;
+import io.muster.quorum.files.RaftFiles;
 import io.muster.quorum.wire.RatisIds;
 import io.muster.quorum.wire.RatisReflection;
 import java.nio.file.Files;
@@ -93,18 +94,20 @@ class NewVoterTest {
 
     @Test
     void aRestartedAppenderSendsTheEntriesThatItsVoterLacks() throws Exception {
-        try (var quorum = new QuorumHarness(dir, 3, settings -> settings)) {
+        try (var quorum = new QuorumHarness(dir, 3, QuorumHarness.PATIENT)) {
             Node leader = quorum.startAndElect();
             int id = leader.storage.identity().nodeId() % 3 + 1;
             quorum.stop(id);
             QuorumHarness.appendMany(leader, 50);
+            leader.log.takeSnapshot().toCompletableFuture().get();
             restartAnAppender(leader);
             restartAnAppender(leader);
             QuorumHarness.appendMany(leader, 1);
 
-            quorum.start(id);
+            Node returned = quorum.start(id);
 
             quorum.awaitOffset(leader.log.image().nextOffset());
+            assertThat(RaftFiles.snapshots(returned.storage.raftDirectory())).isEmpty();
         }
     }
 
