@@ -32,14 +32,18 @@ final class LogConfigurations {
         this.members = members;
     }
 
-    /** Ratis stores the configuration of a snapshot even if it rejects the sender, or has applied a newer one. */
+    /** Ratis stores the configuration of a snapshot even if it rejects the sender, skips the installation, or has applied a newer one. */
     Object withoutStaleConfiguration(Object message) {
         if (message instanceof InstallSnapshotRequestProto install) {
             long applied = members.committed().map(LogEntryProto::getIndex).orElse(-1L);
             boolean isSuperseded =
                     install.getLastRaftConfigurationLogEntryProto().getIndex() < applied
                             && applied <= division.getRaftLog().getLastCommittedIndex();
-            if (isSuperseded || install.getLeaderTerm() < division.getInfo().getCurrentTerm()) {
+            boolean isSkipped = install.getSnapshotChunk().getTermIndex().getIndex()
+                    <= division.getRaftLog().getLastCommittedIndex();
+            if (isSuperseded
+                    || isSkipped
+                    || install.getLeaderTerm() < division.getInfo().getCurrentTerm()) {
                 return install.toBuilder()
                         .clearLastRaftConfigurationLogEntryProto()
                         .build();

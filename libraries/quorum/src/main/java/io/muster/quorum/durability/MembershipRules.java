@@ -53,6 +53,7 @@ public final class MembershipRules implements ServerInterceptor {
     private final ReentrantLock changing = new ReentrantLock();
 
     private volatile @Nullable RatisInternals internals;
+    private volatile @Nullable SnapshotOverlap overlap;
 
     /** The message that Ratis is handling, if it affects configurations. Guarded by {@link #changing}. */
     private @Nullable Object arriving;
@@ -65,8 +66,9 @@ public final class MembershipRules implements ServerInterceptor {
     }
 
     /** Must be called before the division starts. */
-    public void attach(RaftServer.Division division) {
+    public void attach(RaftServer.Division division, OwnProgress own) {
         internals = new RatisInternals(division);
+        overlap = new SnapshotOverlap(ratis(), own);
         ratis().pauseElections(true);
     }
 
@@ -252,6 +254,10 @@ public final class MembershipRules implements ServerInterceptor {
         var configurations = new LogConfigurations(ratis(), members);
         changing.lock();
         try {
+            if (message instanceof InstallSnapshotRequestProto chunk && isOfThisGroup(chunk.getServerRequest())) {
+                requireNonNull(overlap)
+                        .beforeChunk(TermIndex.valueOf(chunk.getSnapshotChunk().getTermIndex()));
+            }
             Object checked = configurations.withoutStaleConfiguration(message);
             OptionalLong from = configurations.firstAffectedBy(checked);
             if (from.isEmpty()) {
@@ -295,6 +301,11 @@ public final class MembershipRules implements ServerInterceptor {
         return changing.isHeldByCurrentThread() && arriving instanceof InstallSnapshotRequestProto chunk
                 ? Optional.of(chunk.getLastRaftConfigurationLogEntryProto())
                 : Optional.empty();
+    }
+
+    /** Ratis has received a whole snapshot from the current leader, and is about to replace the log with it. */
+    public void beforeInstallation() {
+        requireNonNull(overlap).beforeInstallation();
     }
 
     /** Ratis stores it only after the chunk, so a crash could leave a snapshot of one chunk with an older configuration. */

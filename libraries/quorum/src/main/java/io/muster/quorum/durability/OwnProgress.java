@@ -135,7 +135,7 @@ public final class OwnProgress implements AutoCloseable {
         return running == null ? -1 : durableIndex(running.getRaftLog());
     }
 
-    private long durableIndex(RaftLog log) {
+    long durableIndex(RaftLog log) {
         return truncations.durableIndex(log::getFlushIndex);
     }
 
@@ -173,16 +173,21 @@ public final class OwnProgress implements AutoCloseable {
                     return;
                 }
                 if (own.getTerm() != entry.getTerm()) {
-                    TermIndex kept = log.getTermIndex(entry.getIndex() - 1);
-                    mark.cutting(
-                            kept == null ? 0 : kept.getTerm(), kept == null ? -1 : kept.getIndex(), entry.getTerm());
+                    willEndAt(log.getTermIndex(entry.getIndex() - 1), entry.getTerm());
                     return;
                 }
             }
-        } catch (IOException e) {
-            onDiskFailure.accept(e);
         } catch (IllegalStateException e) {
             LOG.debug("The log was closed", e);
+        }
+    }
+
+    /** Moves the mark back to the last entry that is kept, if any. It advances again with the first entry of {@code nextTerm} or a later term. */
+    void willEndAt(@Nullable TermIndex kept, long nextTerm) {
+        try {
+            mark.cutting(kept == null ? 0 : kept.getTerm(), kept == null ? -1 : kept.getIndex(), nextTerm);
+        } catch (IOException e) {
+            onDiskFailure.accept(e);
         }
     }
 

@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The private parts of a Ratis 3.3.0 division that elections and membership rules need. All are looked up in the constructor, so that another
  * version of Ratis fails at startup and not during a voter change. Callers hold the division's monitor, as Ratis does, except to pause
- * elections, to read configurations and to stop the timer.
+ * elections, to commit, to read configurations and to stop the timer.
  */
 final class RatisInternals {
     private final Class<?> serverType = type("RaftServerImpl");
@@ -63,6 +63,8 @@ final class RatisInternals {
     private final Method setRaftConf = method(stateType, "setRaftConf", RaftConfiguration.class);
     private final Method writeConfiguration = method(stateType, "writeRaftConfiguration", LogEntryProto.class);
     private final Method getLastEntry = method(stateType, "getLastEntry");
+    private final Method updateCommitIndex =
+            method(stateType, "updateCommitIndex", long.class, long.class, boolean.class);
     private final Method persistMetadata = method(stateType, "persistMetadata");
     private final Method newCandidate = method(candidateType, "get", serverType);
     private final Method initElection = method(candidateType, "initElection", type("LeaderElection$Phase"));
@@ -245,6 +247,12 @@ final class RatisInternals {
         becomeFollower(term);
         write(votedFor, state, candidate);
         call(persistMetadata, state);
+    }
+
+    /** Raises the commit index towards {@code index}, as a leader's message does, and returns the result. */
+    long commit(long index) {
+        call(updateCommitIndex, state, index, division.getInfo().getCurrentTerm(), false);
+        return division.getRaftLog().getLastCommittedIndex();
     }
 
     private void becomeFollower(long term) {

@@ -154,6 +154,7 @@ final class MetadataStateMachine extends BaseStateMachine {
 
     @Override
     public void pause() {
+        rules.beforeInstallation();
         getLifeCycle().transition(LifeCycle.State.PAUSING);
         truncations.discardQueued();
         snapshotConfiguration = rules.snapshotConfiguration().orElse(null);

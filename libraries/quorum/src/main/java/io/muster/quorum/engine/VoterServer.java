@@ -38,6 +38,7 @@ final class VoterServer implements AutoCloseable {
     private final QuorumMembers members;
     private final Runnable endRedialling;
     private final MembershipRules rules;
+    private final OwnProgress own;
     private final QuorumGuard guard;
 
     private VoterServer(
@@ -46,8 +47,10 @@ final class VoterServer implements AutoCloseable {
             QuorumMembers members,
             TransportSecurity security,
             MembershipRules rules,
+            OwnProgress own,
             QuorumGuard guard) {
         this.rules = rules;
+        this.own = own;
         this.guard = guard;
         this.server = server;
         this.groupId = groupId;
@@ -108,14 +111,14 @@ final class VoterServer implements AutoCloseable {
                 .setProperties(properties)
                 .setParameters(parameters)
                 .build();
-        return new VoterServer(server, group.getGroupId(), members, security, rules, guard);
+        return new VoterServer(server, group.getGroupId(), members, security, rules, own, guard);
     }
 
     /** Starts taking part in the quorum. */
     RaftServer.Division start() throws IOException {
         new PeerChannels(server.getServerRpc()).useAddressCache();
         RaftServer.Division division = server.getDivision(groupId);
-        rules.attach(division);
+        rules.attach(division, own);
         server.start();
         members.follow(division);
         rules.start();

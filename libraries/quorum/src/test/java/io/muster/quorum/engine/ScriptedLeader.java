@@ -18,6 +18,7 @@ import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
+import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
@@ -29,7 +30,11 @@ import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
 import org.jspecify.annotations.Nullable;
 
 /** Sends Raft messages to voter 1 in the name of voter 2. Each call waits for the reply, which must report success. */
-record ScriptedLeader(QuorumHarness quorum, long term) {
+record ScriptedLeader(QuorumHarness quorum, long term, boolean isOfAnotherCluster) {
+    ScriptedLeader(QuorumHarness quorum, long term) {
+        this(quorum, term, false);
+    }
+
     /** A configuration entry of this leader's term. */
     LogEntryProto configuration(long index, int... voters) {
         var configuration = RaftConfigurationProto.newBuilder();
@@ -63,11 +68,21 @@ record ScriptedLeader(QuorumHarness quorum, long term) {
 
     /** Sends the first chunk of a snapshot whose next offset is 1. */
     void snapshot(long index, LogEntryProto configuration, boolean isComplete) throws Exception {
+        assertThat(offerSnapshot(index, configuration, isComplete)).isEqualTo(InstallSnapshotResult.SUCCESS);
+    }
+
+    /** Like {@link #snapshot}, but accepts any result. */
+    InstallSnapshotResult offerSnapshot(long index, LogEntryProto configuration, boolean isComplete) throws Exception {
+        return offerSnapshot(TermIndex.valueOf(term, index), configuration, isComplete);
+    }
+
+    InstallSnapshotResult offerSnapshot(TermIndex last, LogEntryProto configuration, boolean isComplete)
+            throws Exception {
         byte[] bytes = QuorumHarness.bytes(MetadataImage.EMPTY
-                .apply(QuorumHarness.batchAt(0, term, QuorumHarness.cluster()))
+                .apply(QuorumHarness.batchAt(0, last.getTerm(), QuorumHarness.cluster()))
                 .after());
         var file = FileChunkProto.newBuilder()
-                .setFilename("sm/snapshot." + term + "_" + index)
+                .setFilename("sm/snapshot." + last.getTerm() + "_" + last.getIndex())
                 .setTotalSize(bytes.length)
                 .setFileDigest(
                         ByteString.copyFrom(MessageDigest.getInstance("MD5").digest(bytes)))
@@ -75,7 +90,7 @@ record ScriptedLeader(QuorumHarness quorum, long term) {
                 .setDone(true);
         var chunk = InstallSnapshotRequestProto.SnapshotChunkProto.newBuilder()
                 .setRequestId(StorageIdentity.randomUuid())
-                .setTermIndex(TermIndex.valueOf(term, index).toProto())
+                .setTermIndex(last.toProto())
                 .addFileChunks(file)
                 .setDone(isComplete);
         var request = InstallSnapshotRequestProto.newBuilder()
@@ -83,17 +98,16 @@ record ScriptedLeader(QuorumHarness quorum, long term) {
                 .setLeaderTerm(term)
                 .setSnapshotChunk(chunk)
                 .setLastRaftConfigurationLogEntryProto(configuration);
-        assertThat(send(RaftServerProtocolServiceGrpc.getInstallSnapshotMethod(), request.build())
-                        .getResult())
-                .isEqualTo(InstallSnapshotResult.SUCCESS);
+        return send(RaftServerProtocolServiceGrpc.getInstallSnapshotMethod(), request.build())
+                .getResult();
     }
 
     private RaftRpcRequestProto.Builder header() {
+        RaftGroupId group = isOfAnotherCluster ? RaftGroupId.randomId() : RatisIds.groupId(quorum.node(1).storage);
         return RaftRpcRequestProto.newBuilder()
                 .setRequestorId(ByteString.copyFromUtf8("2"))
                 .setReplyId(ByteString.copyFromUtf8("1"))
-                .setRaftGroupId(RaftGroupIdProto.newBuilder()
-                        .setId(RatisIds.groupId(quorum.node(1).storage).toByteString()));
+                .setRaftGroupId(RaftGroupIdProto.newBuilder().setId(group.toByteString()));
     }
 
     private <Q, A> A send(MethodDescriptor<Q, A> method, Q request) {

@@ -1,0 +1,68 @@
+package io.muster.quorum.durability;
+
+import static java.util.Objects.requireNonNull;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies Raft's rule for a snapshot that ends inside the receiver's log. Ratis 3.3.0 assumes that the log ends before it. It would keep
+ * conflicting entries beneath the snapshot, and send them to others as a leader. After matching entries, its next write would fail.
+ *
+ * <p>Used by one thread at a time, while no entry can arrive. Both steps wait for the disk.
+ */
+final class SnapshotOverlap {
+    private static final long POLL_NS = 1_000_000;
+
+    private final RatisInternals ratis;
+    private final RaftServer.Division division;
+    private final OwnProgress own;
+    private @Nullable TermIndex arriving;
+
+    SnapshotOverlap(RatisInternals ratis, OwnProgress own) {
+        this.ratis = ratis;
+        this.division = ratis.division();
+        this.own = own;
+    }
+
+    /** A snapshot covers only committed entries. So a log that has its last entry is committed up to there, and Ratis installs nothing. */
+    void beforeChunk(TermIndex last) {
+        arriving = last;
+        RaftLog log = division.getRaftLog();
+        long index = last.getIndex();
+        if (last.equals(log.getTermIndex(index))) {
+            await(() -> ratis.commit(Math.min(index, own.durableIndex(log))) >= index);
+        }
+    }
+
+    /**
+     * The log conflicts with the snapshot, or is shorter. Entries from the snapshot's last index on can never be committed. Earlier ones
+     * may be, so they stay until Ratis has installed the snapshot.
+     */
+    void beforeInstallation() {
+        TermIndex last = requireNonNull(arriving);
+        RaftLog log = division.getRaftLog();
+        long term = division.getInfo().getCurrentTerm();
+        own.willEndAt(last, term); // the log may end in a later term
+        if (log.getTermIndex(last.getIndex()) != null) {
+            own.willEndAt(log.getTermIndex(last.getIndex() - 1), term);
+            CompletableFuture<Long> truncation = log.truncate(last.getIndex());
+            await(truncation::isDone);
+            var unused = truncation.join();
+        }
+    }
+
+    private void await(BooleanSupplier condition) {
+        while (!condition.getAsBoolean()) {
+            if (!division.getInfo().isAlive()) {
+                throw new IllegalStateException("The voter stopped while it received a snapshot");
+            }
+            LockSupport.parkNanos(POLL_NS);
+        }
+    }
+}
