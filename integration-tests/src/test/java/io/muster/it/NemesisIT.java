@@ -63,8 +63,8 @@ import org.junit.jupiter.api.io.TempDir;
  * last fault has healed the cluster must converge without help; then the histories are judged against the log on the voters' disks.
  *
  * <p>{@code -Dmuster.nemesis.seed=} selects other harm (an even seed adds a grace period), {@code -Dmuster.nemesis.seconds=} does
- * more of it; {@code -Dmuster.nemesis.upgrade=true} starts on the last release, and upgrades during the first half of the run.
- * A failed run keeps its directory, with the logs of the nodes.
+ * more of it; {@code -Dmuster.nemesis.upgrade=true} starts on the release of format level 5, and upgrades during the first half
+ * of the run. A failed run keeps its directory, with the logs of the nodes.
  */
 @Tag("nemesis")
 class NemesisIT {
