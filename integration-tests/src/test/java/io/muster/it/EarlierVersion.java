@@ -21,7 +21,8 @@ import java.util.stream.Stream;
 public enum EarlierVersion {
     LEVEL_2("67b1080afe1d8045a99d549023d3fdd9ce33521f", 2),
     LEVEL_5("c770419e03510b3594a1277233517fa1f2630031", 5),
-    LEVEL_6("7072b79ba146b115368c95d66bea948c8fc702d0", 6);
+    LEVEL_6("7072b79ba146b115368c95d66bea948c8fc702d0", 6),
+    LEVEL_7("0c7de5a68dc992cb0ffbf03d45cc5894eea1b69b", 7);
 
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final int GIT_SECONDS = 60;
