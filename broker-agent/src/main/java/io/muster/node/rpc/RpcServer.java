@@ -14,6 +14,7 @@ import io.grpc.netty.shaded.io.netty.channel.group.ChannelGroup;
 import io.grpc.netty.shaded.io.netty.channel.group.DefaultChannelGroup;
 import io.grpc.netty.shaded.io.netty.util.concurrent.FutureListener;
 import io.grpc.netty.shaded.io.netty.util.concurrent.ImmediateEventExecutor;
+import io.muster.client.transport.Channels;
 import io.muster.client.transport.EventLoops;
 import io.muster.client.transport.MessageLimits;
 import io.muster.client.transport.SocketPair;
@@ -53,6 +54,12 @@ public final class RpcServer implements AutoCloseable {
     private static final long CLOSE_MS_MAX = 500;
     private static final int THREADS = 32;
 
+    /**
+     * Long enough for a broker to ping first, even if a notice has restarted its timer. A killed process keeps its sockets open while its
+     * memory is freed. A ping that arrived then would stay unread, and turn the FIN that proof of death needs into a reset.
+     */
+    private static final int KEEP_ALIVE_S = 2 * Channels.KEEP_ALIVE_S + 5;
+
     private final Server server;
     private final ExecutorService executor = threads();
     private final EventLoops loops;
@@ -87,7 +94,7 @@ public final class RpcServer implements AutoCloseable {
                 .maxInboundMetadataSize(METADATA_BYTES_MAX)
                 .permitKeepAliveTime(1, TimeUnit.SECONDS)
                 .permitKeepAliveWithoutCalls(true)
-                .keepAliveTime(10, TimeUnit.SECONDS)
+                .keepAliveTime(KEEP_ALIVE_S, TimeUnit.SECONDS)
                 .keepAliveTimeout(5, TimeUnit.SECONDS)
                 .intercept(SocketPair.COMPARE)
                 .intercept(budget)

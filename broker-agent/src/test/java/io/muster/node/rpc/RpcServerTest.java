@@ -16,18 +16,25 @@ import io.muster.rpc.v1.AdminServiceGrpc;
 import io.muster.rpc.v1.CreateResourceReply;
 import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.ResourceInfo;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RpcServerTest {
+    private static final byte[] EMPTY_SETTINGS_FRAME = {0, 0, 0, 4, 0, 0, 0, 0, 0};
+    private static final int PING_TYPE = 6;
+
     private final AtomicBoolean ready = new AtomicBoolean(true);
     private final AtomicInteger checks = new AtomicInteger();
 
@@ -78,6 +85,37 @@ class RpcServerTest {
             assertThat(ConnectProbe.at(InetAddress.getLoopbackAddress(), other.port(), 500))
                     .isEqualTo(ConnectProbe.ACCEPTED);
         }
+    }
+
+    /** A ping that reaches an exiting process stays unread, so its kernel resets the connection, and the death has no proof. */
+    @Test
+    @Tag("leases")
+    void aSilentConnectionWithoutCallsIsPingedOnlyAfterTwoClientIntervalsAndThenClosed() throws IOException {
+        try (RpcServer server = open(EventLoops.shared());
+                Socket client = new Socket()) {
+            long startNs = System.nanoTime();
+            client.connect(server.address());
+            client.setSoTimeout(60_000);
+            client.getOutputStream().write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+            client.getOutputStream().write(EMPTY_SETTINGS_FRAME);
+            DataInputStream in = new DataInputStream(client.getInputStream());
+
+            skipToPing(in);
+
+            assertThat(Duration.ofNanos(System.nanoTime() - startNs))
+                    .isGreaterThan(Duration.ofSeconds(2L * Channels.KEEP_ALIVE_S + Channels.KEEP_ALIVE_TIMEOUT_S));
+            in.readAllBytes();
+            assertThat(in.read()).isEqualTo(-1);
+        }
+    }
+
+    /** An HTTP/2 frame starts with three bytes of length, the type, the flags and four bytes of stream id. */
+    private static void skipToPing(DataInputStream in) throws IOException {
+        int lengthAndType;
+        do {
+            lengthAndType = in.readInt();
+            in.skipNBytes(5 + (lengthAndType >>> 8));
+        } while ((lengthAndType & 0xff) != PING_TYPE);
     }
 
     @Test
