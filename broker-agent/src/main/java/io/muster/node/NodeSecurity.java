@@ -63,7 +63,7 @@ final class NodeSecurity implements AutoCloseable {
                     ErrorCode.INVALID_ARGUMENT,
                     "The certificate of this node (security.certificate.file) is that of " + identity.principal()
                             + ", and node.id is " + NodeId.text(nodeId) + ". Give it the certificate of node/"
-                            + NodeId.text(nodeId) + ".");
+                            + NodeId.text(nodeId) + ", or see security.shared.identity.");
         }
     }
 

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Limits what callers can take up with their requests, where gRPC limits only each message and each connection. A caller is the holder of a
- * certificate, or without TLS an address. It has a limited number of open calls. The requests of all callers that arrive or wait to be
+ * certificate, or an address if there is none or all nodes share it. It has a limited number of open calls. The requests of all callers that arrive or wait to be
  * answered have a limited size together; above it, the caller that takes up most loses the request that arrives for longest. Thread-safe.
  *
  * <p>No other load may cost a lease, so calls of the lease service are counted apart, and have a small limit for each message instead.
@@ -85,12 +85,15 @@ final class RequestBudget extends ServerStreamTracer.Factory implements ServerIn
     }
 
     private static Object callerOf(ServerCall<?, ?> call) {
-        return Caller.current().<Object>map(principal -> principal).orElseGet(() -> {
-            Object address = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
-            return address instanceof InetSocketAddress internet && internet.getAddress() != null
-                    ? internet.getAddress().getHostAddress()
-                    : "an unknown address";
-        });
+        return Caller.current()
+                .filter(principal -> !principal.isAllNodes())
+                .<Object>map(principal -> principal)
+                .orElseGet(() -> {
+                    Object address = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
+                    return address instanceof InetSocketAddress internet && internet.getAddress() != null
+                            ? internet.getAddress().getHostAddress()
+                            : "an unknown address";
+                });
     }
 
     private synchronized boolean begin(Request request, ServerCall<?, ?> call, Object caller) {

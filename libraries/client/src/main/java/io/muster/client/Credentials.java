@@ -30,7 +30,7 @@ public final class Credentials implements AutoCloseable {
 
     /**
      * Uses the files that a config file specifies in {@code security.key.file}, {@code security.certificate.file} and {@code security.ca.file}.
-     * That may be the config file of a node.
+     * That may be the config file of a node. If the nodes share a certificate, it must also set {@code security.shared.identity}.
      *
      * @throws io.muster.error.MusterException INVALID_ARGUMENT with the file and the problem
      */

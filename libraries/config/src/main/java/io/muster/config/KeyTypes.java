@@ -101,6 +101,10 @@ final class KeyTypes {
         });
     }
 
+    static KeyType<SharedIdentity> sharedIdentity() {
+        return new KeyType<>("URI", "", "", text -> SharedIdentity.parse(PlainValue.text(text)));
+    }
+
     static KeyType<Path> directory() {
         return new KeyType<>("directory", "", "", PlainValue::path);
     }

@@ -63,9 +63,17 @@ public final class SecurityKeys {
             "A file that contains the password for any PKCS #12 stores among the three files above. The default is an "
                     + "empty password.");
 
+    public static final ConfigKey<SharedIdentity> SHARED_IDENTITY = optional(
+            "security.shared.identity",
+            KeyTypes.sharedIdentity(),
+            Role.ALL,
+            "The exact URI of a certificate that all nodes share, such as `spiffe://cluster.local/ns/shop/sa/orders`. Its "
+                    + "holder may act as any node, including a voter, but not as an operator. Set it on every node and in the "
+                    + "config file of every client (docs/security.md).");
+
     /** In the order of the reference page. */
     static final List<ConfigKey<?>> ALL =
-            List.of(MODE, DIAL_TLS, HTTP_TLS, KEY_FILE, CERTIFICATE_FILE, CA_FILE, PASSWORD_FILE);
+            List.of(MODE, DIAL_TLS, HTTP_TLS, KEY_FILE, CERTIFICATE_FILE, CA_FILE, PASSWORD_FILE, SHARED_IDENTITY);
 
     private SecurityKeys() {}
 }

@@ -30,7 +30,7 @@ final class HandshakeCheck implements SslSocketAndEnginePeerVerifier {
 
     private void check(X509Certificate[] chain, boolean isServer) throws CertificateException {
         X509Certificate certificate = chain[0];
-        Principal peer = Principal.of(certificate);
+        Principal peer = self.principalOf(certificate);
         String problem = Peer.problemOf(self.material(), certificate, peer);
         if (!problem.isEmpty()) {
             throw new CertificateException(problem);

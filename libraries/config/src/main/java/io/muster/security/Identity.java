@@ -241,7 +241,12 @@ public final class Identity implements AutoCloseable {
     public Peer peer(Certificate[] chain) throws CertificateException {
         List<X509Certificate> certificates =
                 Arrays.stream(chain).map(X509Certificate.class::cast).toList();
-        return new Peer(this, certificates, Principal.of(certificates.get(0)));
+        return new Peer(this, certificates, principalOf(certificates.get(0)));
+    }
+
+    /** Whom a certificate names in this cluster, without checking whether it can be trusted. */
+    public Principal principalOf(X509Certificate certificate) throws CertificateException {
+        return Principal.of(certificate, files.sharedIdentity());
     }
 
     @Override

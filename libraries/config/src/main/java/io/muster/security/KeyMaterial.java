@@ -1,5 +1,6 @@
 package io.muster.security;
 
+import io.muster.config.SharedIdentity;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
@@ -10,6 +11,7 @@ import java.security.cert.X509Certificate;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Key material as it was read at one time, checked to be of use: the key fits the certificate, the certificate names a principal, and its
@@ -20,13 +22,15 @@ import java.util.Set;
  * @param authorities who is trusted
  * @param revoked what is revoked in the cluster, as {@link RevokedSubject} writes it
  * @param principal whom the own certificate names
+ * @param shared the identity of all nodes, if they share one
  */
 record KeyMaterial(
         PrivateKey key,
         List<X509Certificate> chain,
         Authorities authorities,
         Set<String> revoked,
-        Principal principal) {
+        Principal principal,
+        @Nullable SharedIdentity shared) {
     private static final byte[] PROBE = "muster".getBytes(StandardCharsets.UTF_8);
 
     /** @throws io.muster.error.MusterException INVALID_ARGUMENT with the file, what is wrong with it, and what to do */
@@ -43,11 +47,11 @@ record KeyMaterial(
                 KeyFile.read(files.authorities(), files.password()).authorities());
         try {
             authorities.check(chain);
-            Principal principal = Principal.of(chain.get(0));
+            Principal principal = Principal.of(chain.get(0), files.sharedIdentity());
             if (principal.kind() == Principal.Kind.NODE) {
                 authorities.checkServer(chain);
             }
-            return new KeyMaterial(key, chain, authorities, Set.of(), principal);
+            return new KeyMaterial(key, chain, authorities, Set.of(), principal, files.sharedIdentity());
         } catch (CertificateException e) {
             throw KeyFile.unusable(
                     files.certificate(), e.getMessage() + "; the trusted authorities are in " + files.authorities(), e);
@@ -86,11 +90,14 @@ record KeyMaterial(
     boolean isRevoked(X509Certificate certificate, Principal holder) {
         return !revoked.isEmpty()
                 && (revoked.contains(holder.toString())
+                        || (holder.isAllNodes()
+                                && shared != null
+                                && revoked.stream().anyMatch(shared::isRevokedBy))
                         || revoked.contains(certificate.getSerialNumber().toString(16)));
     }
 
     /** The same, with other revocations. */
     KeyMaterial with(Set<String> nowRevoked) {
-        return new KeyMaterial(key, chain, authorities, nowRevoked, principal);
+        return new KeyMaterial(key, chain, authorities, nowRevoked, principal, shared);
     }
 }

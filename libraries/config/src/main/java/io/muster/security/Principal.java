@@ -1,5 +1,7 @@
 package io.muster.security;
 
+import io.muster.config.SecurityKeys;
+import io.muster.config.SharedIdentity;
 import io.muster.metadata.storage.NodeId;
 import java.net.URI;
 import java.security.cert.CertificateException;
@@ -10,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Whom a certificate names. The name is its only URI among the subject alternative names, in the form of SPIFFE:
@@ -47,16 +50,27 @@ public record Principal(String trustDomain, Kind kind, String name) {
      * @throws CertificateException if it names nobody, or more than one
      */
     public static Principal of(X509Certificate certificate) throws CertificateException {
+        return of(certificate, null);
+    }
+
+    /** Like {@link #of(X509Certificate)}, but the URI {@code shared} names all nodes. */
+    static Principal of(X509Certificate certificate, @Nullable SharedIdentity shared) throws CertificateException {
         List<String> uris = uris(certificate);
         if (uris.size() != 1) {
             throw new CertificateException("the certificate of " + certificate.getSubjectX500Principal() + " has "
                     + uris.size() + " URIs as subject alternative names; exactly one must name its holder, as in "
                     + "spiffe://DOMAIN/node/1");
         }
+        if (shared != null && shared.toString().equals(uris.get(0))) {
+            return new Principal(shared.trustDomain(), Kind.NODE, SharedIdentity.NODE_NAME);
+        }
         try {
             return parse(uris.get(0));
         } catch (IllegalArgumentException e) {
-            throw new CertificateException(e.getMessage(), e);
+            throw new CertificateException(
+                    e.getMessage() + "; if all nodes share this certificate, set " + SecurityKeys.SHARED_IDENTITY.name()
+                            + " to its URI",
+                    e);
         }
     }
 
@@ -100,7 +114,14 @@ public record Principal(String trustDomain, Kind kind, String name) {
 
     /** True if this may act as the node with that id. */
     public boolean isNode(int id) {
-        return isShared() ? NodeId.allows(NodeId.AUTO, id) : kind == Kind.NODE && name.equals(Integer.toString(id));
+        return isShared()
+                ? NodeId.allows(NodeId.AUTO, id)
+                : isAllNodes() || (kind == Kind.NODE && name.equals(Integer.toString(id)));
+    }
+
+    /** True for the holder of the {@link SharedIdentity}. */
+    public boolean isAllNodes() {
+        return kind == Kind.NODE && name.equals(SharedIdentity.NODE_NAME);
     }
 
     /** True if this may act as the voter with that id. */

@@ -3,6 +3,7 @@ package io.muster.security;
 import io.muster.config.ConfigKey;
 import io.muster.config.SecurityKeys;
 import io.muster.config.Settings;
+import io.muster.config.SharedIdentity;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.text.SavedText;
@@ -21,14 +22,21 @@ import org.jspecify.annotations.Nullable;
  * @param certificate the certificate that belongs to it, followed by intermediate ones
  * @param authorities the certificates of all authorities that are trusted
  * @param password holds the password of the stores; null if it is empty
+ * @param sharedIdentity the identity of all nodes; null if each has its own
  */
 public record SecurityFiles(
         Path key,
         Path certificate,
         Path authorities,
-        @Nullable Path password) {
+        @Nullable Path password,
+        @Nullable SharedIdentity sharedIdentity) {
     private static final List<ConfigKey<Path>> FILES = List.of(
             SecurityKeys.KEY_FILE, SecurityKeys.CERTIFICATE_FILE, SecurityKeys.CA_FILE, SecurityKeys.PASSWORD_FILE);
+
+    /** For a cluster whose nodes have their own certificates. */
+    public SecurityFiles(Path key, Path certificate, Path authorities, @Nullable Path password) {
+        this(key, certificate, authorities, password, null);
+    }
 
     /** Files that need no password. */
     public SecurityFiles(Path key, Path certificate, Path authorities) {
@@ -41,7 +49,8 @@ public record SecurityFiles(
                 required(settings, SecurityKeys.KEY_FILE),
                 required(settings, SecurityKeys.CERTIFICATE_FILE),
                 required(settings, SecurityKeys.CA_FILE),
-                settings.find(SecurityKeys.PASSWORD_FILE).orElse(null));
+                settings.find(SecurityKeys.PASSWORD_FILE).orElse(null),
+                settings.find(SecurityKeys.SHARED_IDENTITY).orElse(null));
     }
 
     /**
@@ -66,8 +75,14 @@ public record SecurityFiles(
         for (ConfigKey<Path> key : FILES) {
             String text = lines.getProperty(key.name());
             if (text != null) {
-                settings = settings.with(key, read(config, key, text));
+                Path path = read(config, key, text);
+                Path beside = config.resolveSibling(path);
+                settings = settings.with(key, Files.exists(beside) ? beside : path);
             }
+        }
+        String shared = lines.getProperty(SecurityKeys.SHARED_IDENTITY.name(), "");
+        if (!shared.isBlank()) {
+            settings = settings.with(SecurityKeys.SHARED_IDENTITY, read(config, SecurityKeys.SHARED_IDENTITY, shared));
         }
         return of(settings);
     }
@@ -75,14 +90,18 @@ public record SecurityFiles(
     /** The same files by paths that hold in every working directory. */
     public SecurityFiles absolute() {
         return new SecurityFiles(
-                whole(key), whole(certificate), whole(authorities), password == null ? null : whole(password));
+                whole(key),
+                whole(certificate),
+                whole(authorities),
+                password == null ? null : whole(password),
+                sharedIdentity);
     }
 
     private static Path whole(Path file) {
         return file.toAbsolutePath().normalize();
     }
 
-    private static Path read(Path config, ConfigKey<Path> key, String text) {
+    private static <T> T read(Path config, ConfigKey<T> key, String text) {
         if (text.contains("${")) {
             throw new MusterException(
                     ErrorCode.INVALID_ARGUMENT,
@@ -91,9 +110,7 @@ public record SecurityFiles(
                             + "'muster cert user' writes.");
         }
         try {
-            Path path = key.read(text);
-            Path beside = config.resolveSibling(path);
-            return Files.exists(beside) ? beside : path;
+            return key.read(text);
         } catch (IllegalArgumentException e) {
             throw new MusterException(
                     ErrorCode.INVALID_ARGUMENT, config + ": " + key.name() + ": " + e.getMessage(), e);

@@ -1,5 +1,6 @@
 package io.muster.controller.decide.cluster;
 
+import io.muster.config.SharedIdentity;
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.Sentences;
@@ -38,6 +39,17 @@ public record SetRevocation(SetRevocationRequest request, Voters voters) impleme
                 .filter(id -> holder(id).equals(subject)
                         || image.revocations().find(holder(id)).isPresent())
                 .toList();
+    }
+
+    /** @throws MusterException FAILED_PRECONDITION if the request would lock out every node, so that nobody could undo it */
+    public static void checkSpares(SetRevocationRequest request, SharedIdentity shared) {
+        if (request.getRevoked() && shared.isRevokedBy(subject(request))) {
+            throw new MusterException(
+                    ErrorCode.FAILED_PRECONDITION,
+                    subject(request)
+                            + " was not revoked, because it is the identity of all nodes (security.shared.identity)."
+                            + " Give the nodes a new key and certificate, and then revoke the old serial number.");
+        }
     }
 
     private static String holder(int node) {

@@ -1,6 +1,7 @@
 package io.muster.controller.rpc.admin;
 
 import io.grpc.stub.StreamObserver;
+import io.muster.config.SecurityKeys;
 import io.muster.controller.decide.balance.PauseBalance;
 import io.muster.controller.decide.cluster.FinalizeLevel;
 import io.muster.controller.decide.cluster.LiftHold;
@@ -277,13 +278,17 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
 
     @Override
     public void setRevocation(SetRevocationRequest request, StreamObserver<ChangeReply> reply) {
-        reads.withImage(
-                false,
-                reply,
-                image -> reads.withVoters(
-                        SetRevocation.nodesTakenAway(request, image, reads.voters()),
-                        reply,
-                        now -> changes.change(new SetRevocation(request, now), request.getOptions(), reply)));
+        reads.withImage(false, reply, image -> {
+            controller
+                    .settings()
+                    .node()
+                    .find(SecurityKeys.SHARED_IDENTITY)
+                    .ifPresent(shared -> SetRevocation.checkSpares(request, shared));
+            reads.withVoters(
+                    SetRevocation.nodesTakenAway(request, image, reads.voters()),
+                    reply,
+                    now -> changes.change(new SetRevocation(request, now), request.getOptions(), reply));
+        });
     }
 
     // ---- reads

@@ -70,7 +70,8 @@ final class NodeRights {
                 node -> request.hasAdd() && node.isNode(request.getAdd()) && !removesTheLiving,
                 "add itself as a voter, or replace a voter that does not respond.");
         requireNow(
-                node -> own.get(QuorumKeys.AUTO_JOIN) || voters.stream().anyMatch(voter -> node.isNode(voter.nodeId())),
+                node -> own.get(QuorumKeys.AUTO_JOIN)
+                        || voters.stream().anyMatch(voter -> voter.nodeId() == request.getAdd()),
                 "become a voter if the voters have controller.quorum.auto.join.enable=true. Set that, or run 'muster quorum add-voter "
                         + request.getAdd() + "'.");
     }

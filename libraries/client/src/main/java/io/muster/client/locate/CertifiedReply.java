@@ -11,9 +11,11 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.muster.config.Role;
 import io.muster.rpc.v1.DescribeNodeReply;
+import io.muster.security.Identity;
 import io.muster.security.Principal;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.Optional;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -38,13 +40,14 @@ final class CertifiedReply extends ClientStreamTracer.Factory implements ClientI
     }
 
     /** False if the node claims an id or a role that its certificate does not allow. Always true without TLS. */
-    boolean supports(DescribeNodeReply reply) {
+    boolean supports(DescribeNodeReply reply, Optional<Identity> self) {
         SSLSession tls = session;
         if (tls == null) {
             return true;
         }
         try {
-            Principal node = Principal.of((X509Certificate) tls.getPeerCertificates()[0]);
+            X509Certificate shown = (X509Certificate) tls.getPeerCertificates()[0];
+            Principal node = self.isPresent() ? self.get().principalOf(shown) : Principal.of(shown);
             return reply.getRolesList().contains(Role.CONTROLLER.word())
                     ? node.isVoter(reply.getNodeId())
                     : node.isNode(reply.getNodeId());

@@ -57,7 +57,7 @@ public final class NodeQuestions {
             return Optional.of(NodeServiceGrpc.newBlockingStub(channel)
                             .withDeadlineAfter(timeoutMs, TimeUnit.MILLISECONDS)
                             .describeNode(question))
-                    .filter(certificate::supports);
+                    .filter(reply -> certificate.supports(reply, channels.identity()));
         } catch (StatusRuntimeException e) {
             LOG.debug("{} did not identify itself: {}", address, e.getStatus());
             return Optional.empty();

@@ -8,6 +8,7 @@ import io.muster.security.Identity;
 import io.muster.security.TransportSecurity;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
@@ -42,6 +43,11 @@ public interface Channels {
         return () -> {};
     }
 
+    /** The identity that checks the servers' certificates; empty without TLS. */
+    default Optional<Identity> identity() {
+        return Optional.empty();
+    }
+
     /** The same channels for lease renewals, on I/O threads that other traffic does not delay. */
     default Channels forLeases() {
         return this;
@@ -64,6 +70,11 @@ public interface Channels {
             @Override
             public Runnable onChange(Runnable renewal) {
                 return base.onChange(renewal);
+            }
+
+            @Override
+            public Optional<Identity> identity() {
+                return base.identity();
             }
         };
     }

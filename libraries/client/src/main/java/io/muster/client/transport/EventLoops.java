@@ -16,10 +16,12 @@ import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.grpc.netty.shaded.io.netty.util.NetUtil;
 import io.grpc.netty.shaded.io.netty.util.concurrent.EventExecutor;
 import io.muster.net.HostPort;
+import io.muster.security.Identity;
 import io.muster.task.SharedThreads;
 import io.muster.task.Threads;
 import java.net.Inet4Address;
 import java.net.InetAddress;
+import java.util.Optional;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -157,6 +159,11 @@ public final class EventLoops implements AutoCloseable {
             @Override
             public Runnable onChange(Runnable renewal) {
                 return channels.onChange(renewal);
+            }
+
+            @Override
+            public Optional<Identity> identity() {
+                return channels.identity();
             }
 
             @Override

@@ -10,8 +10,10 @@ import io.grpc.ManagedChannelBuilder;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.muster.security.Identity;
 import java.net.InetAddress;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -53,6 +55,11 @@ public final class SeverableChannels implements Channels, ClientInterceptor {
     @Override
     public Runnable onChange(Runnable renewal) {
         return channels.onChange(renewal);
+    }
+
+    @Override
+    public Optional<Identity> identity() {
+        return channels.identity();
     }
 
     @Override

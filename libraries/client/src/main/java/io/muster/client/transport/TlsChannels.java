@@ -10,6 +10,7 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
 import io.muster.security.Identity;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.Optional;
 import javax.net.ssl.SSLException;
 
 /** Channels over mutual TLS. Only a node whose certificate names the host that was asked for is accepted. Thread-safe. */
@@ -34,6 +35,11 @@ final class TlsChannels implements Channels {
     @Override
     public Runnable onChange(Runnable renewal) {
         return identity.onChange(renewal);
+    }
+
+    @Override
+    public Optional<Identity> identity() {
+        return Optional.of(identity);
     }
 
     @Override
