@@ -23,8 +23,9 @@ public class Shop {
 
     @Bean
     MusterCustomizer resources(@Value("${shop.replicas}") int replicas) {
-        return member ->
-                member.resource("orders", ResourceSpec.of(12, replicas)).resource("daily", ResourceSpec.of(1, replicas));
+        return member -> member.resource("orders", ResourceSpec.of(12, replicas))
+                .resource("daily", ResourceSpec.of(1, replicas))
+                .handles("orders", "daily"); // otherwise a sole bean would also get the resource of a removed one
     }
 
     /** The log stands for a message broker. */

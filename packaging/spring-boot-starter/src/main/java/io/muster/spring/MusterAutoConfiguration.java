@@ -66,6 +66,9 @@ public class MusterAutoConfiguration {
                 .shutdownHook(false); // Spring's own closes the context, and that closes the member in its turn
         meters.ifUnique(builder::meterRegistry);
         data.ifAvailable(builder::data);
+        if (workloads.size() == 1) {
+            builder.workloadName(workloads.keySet().iterator().next());
+        }
         customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
         try {
             return builder.join(

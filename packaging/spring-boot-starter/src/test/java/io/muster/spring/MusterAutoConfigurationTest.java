@@ -25,7 +25,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.actuate.health.HealthIndicator;
@@ -33,6 +36,8 @@ import org.springframework.boot.actuate.health.Status;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.web.context.WebServerGracefulShutdownLifecycle;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.SmartLifecycle;
@@ -215,6 +220,39 @@ class MusterAutoConfigurationTest {
                     awaitEvent("work leads orders/0");
                 });
         assertThat(events).endsWith("work releases orders/0", "server stops");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"invoices, false, true", "invoices, true, false", "work, false, false"})
+    @ExtendWith(OutputCaptureExtension.class)
+    void aSoleBeanThatIsNamedAfterAResourceWarnsOfAnother(
+            String bean, boolean namesBoth, boolean warns, CapturedOutput log) {
+        applications
+                .withBean(bean, Workload.class, () -> new Work("work"))
+                .withBean(
+                        MusterCustomizer.class,
+                        () -> namesBoth ? member -> member.handles("invoices", "cleanup") : member -> {})
+                .run(application -> {
+                    create(application, "cleanup");
+                    create(application, "invoices");
+                    awaitEvent("work leads cleanup/0");
+                    awaitEvent("work leads invoices/0");
+                    assertThat(log.getAll().contains("'muster resources delete cleanup'"))
+                            .isEqualTo(warns);
+                });
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void twoVotersCauseAWarning(CapturedOutput log) {
+        FreePorts ports = new FreePorts(new Random());
+        String own = "127.0.0.1:" + ports.next();
+        applications
+                .withPropertyValues(
+                        "muster.quorum.listener=" + own,
+                        "muster.controller.quorum.voters=1@" + own + ",2@127.0.0.1:" + ports.next())
+                .withBean("work", Workload.class, () -> new Work("work"))
+                .run(application -> assertThat(log).contains("two voters, which tolerate no failure"));
     }
 
     @Test

@@ -2,8 +2,10 @@ package io.muster.client.status;
 
 import static io.muster.client.status.Findings.finding;
 import static io.muster.rpc.v1.Finding.Severity.CRITICAL;
+import static io.muster.rpc.v1.Finding.Severity.HEALTHY;
 import static io.muster.rpc.v1.Finding.Severity.WARNING;
 
+import io.muster.metadata.image.broker.HandledResources;
 import io.muster.rpc.v1.BrokerInfo;
 import io.muster.rpc.v1.BrokerStatus;
 import io.muster.rpc.v1.ClusterStatus;
@@ -110,6 +112,7 @@ final class ObservedFindings {
                                 broker.getVitals().getDataTotalBytes()),
                         "reported less than 10 % free space in the data directory.",
                         "MusterDiskFull"),
+                unhandled(cluster),
                 neverServed(cluster),
                 giveUps(cluster),
                 failingJobs(cluster),
@@ -141,6 +144,27 @@ final class ObservedFindings {
                         "The controller rejected the registration of " + brokers + ". " + first.getReason(),
                         "muster brokers list",
                         "MusterBrokersRefused"));
+    }
+
+    /** Explains leaderless partitions, which have their own finding, so this does not change the health. */
+    private static Optional<Finding> unhandled(ClusterStatus cluster) {
+        List<HandledResources> applications = cluster.getBrokersList().stream()
+                .map(broker -> HandledResources.of(broker.getWorkload()))
+                .filter(workload -> !workload.equals(HandledResources.NONE))
+                .toList();
+        return cluster.getTroublesList().stream()
+                .filter(trouble -> trouble.getKind() == PartitionTrouble.Kind.LEADERLESS && !applications.isEmpty())
+                .flatMap(trouble -> trouble.getExamplesList().stream())
+                .filter(partition ->
+                        applications.stream().allMatch(workload -> workload.excludes(partition.getResource())))
+                .findFirst()
+                .map(partition -> finding(
+                        HEALTHY,
+                        "The brokers have no workload for " + partition.getResource()
+                                + ". If a release has removed it for good, run" + " 'muster resources delete "
+                                + partition.getResource() + "'.",
+                        "muster partitions explain " + name(partition),
+                        "MusterPartitionsLeaderless"));
     }
 
     private static Optional<Finding> neverServed(ClusterStatus cluster) {
