@@ -1,45 +1,70 @@
 package io.muster;
 
-import io.muster.client.MusterAdmin;
 import io.muster.client.ResourceSpec;
 import io.muster.client.transport.ErrorStatus;
+import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.logging.SafeLogger;
+import io.muster.task.ExponentialBackoff;
 import io.muster.task.SharedThreads;
+import io.muster.task.Threads;
+import io.muster.task.Waits;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.slf4j.event.Level;
 
-/** Creates the resources of {@link Muster.Builder#resource} in the background, until they exist or are refused for good. Thread-safe. */
+/**
+ * Creates the resources of {@link Muster.Builder#resource} in the background, until they exist or are invalid. A declaration holds no thread
+ * between two attempts. Thread-safe.
+ */
 final class DeclaredResources implements AutoCloseable {
     private static final SafeLogger LOG = SafeLogger.of(DeclaredResources.class);
+    static final int THREADS = 8;
 
-    /** An attempt itself waits for a controller and for brokers, so this only paces those that fail at once. */
-    private static final long RETRY_MS = 500;
+    private static final ExponentialBackoff WAITING_BACKOFF_MS = new ExponentialBackoff(100, 500);
+    private static final ExponentialBackoff REFUSED_BACKOFF_MS = new ExponentialBackoff(100, 10_000);
+    /** A cluster that is starting may lack brokers for so long without a warning in the log. */
+    private static final Duration START_TIME = Duration.ofSeconds(10);
 
     /** By resource name, the reason why it is not as declared. */
     private final Map<String, String> missing = new ConcurrentSkipListMap<>();
 
-    private volatile boolean isClosed;
+    private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
+            THREADS,
+            THREADS,
+            1,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            Threads.numberedDaemons("muster-declared-"),
+            new ThreadPoolExecutor.DiscardPolicy());
 
-    /** @param specs in the order of their declaration */
-    void create(MusterAdmin admin, Map<String, ResourceSpec> specs) {
+    /**
+     * @param ensure makes one attempt
+     * @param specs in the order of their declaration
+     */
+    void create(BiConsumer<String, ResourceSpec> ensure, Map<String, ResourceSpec> specs) {
+        threads.allowCoreThreadTimeOut(true);
         Map<String, CompletableFuture<?>> earlier = new HashMap<>();
         specs.forEach((name, spec) -> {
-            missing.put(name, "waiting for the controller");
-            Creation creation = new Creation(admin, name, spec);
-            var unused = CompletableFuture.allOf(Stream.of(spec.colocateWith(), spec.apartFrom())
-                            .map(earlier::get)
-                            .filter(Objects::nonNull)
-                            .toArray(CompletableFuture<?>[]::new))
-                    .thenRun(creation::attempt);
+            List<String> awaited = Stream.of(spec.colocateWith(), spec.apartFrom())
+                    .filter(earlier::containsKey)
+                    .toList();
+            missing.put(
+                    name, awaited.isEmpty() ? "waiting for the controller" : "waiting for resource " + awaited.get(0));
+            Creation creation = new Creation(name, () -> ensure.accept(name, spec));
+            var unused = CompletableFuture.allOf(
+                            awaited.stream().map(earlier::get).toArray(CompletableFuture<?>[]::new))
+                    .thenRun(creation::enqueue);
             earlier.put(name, creation.ended);
         });
     }
@@ -53,55 +78,62 @@ final class DeclaredResources implements AutoCloseable {
 
     @Override
     public void close() {
-        isClosed = true;
+        threads.shutdownNow();
     }
 
+    /** Its attempts do not overlap. */
     private final class Creation {
-        private final MusterAdmin admin;
         private final String name;
-        private final ResourceSpec spec;
+        private final Runnable ensure;
         private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
-        private final AtomicBoolean hasLoggedShortage = new AtomicBoolean();
+        private final long warnFromNs = Waits.deadlineNs(START_TIME);
+        private boolean hasLoggedShortage;
+        private int waits;
+        private int refusals;
 
-        Creation(MusterAdmin admin, String name, ResourceSpec spec) {
-            this.admin = admin;
+        Creation(String name, Runnable ensure) {
             this.name = name;
-            this.spec = spec;
+            this.ensure = ensure;
         }
 
-        void attempt() {
-            if (isClosed) {
-                return;
-            }
-            var unused = admin.ensureResource(name, spec).whenComplete((resource, failure) -> {
-                if (failure == null) {
+        void enqueue() {
+            threads.execute(() -> {
+                try {
+                    ensure.run();
                     missing.remove(name);
                     ended.complete(true);
-                } else if (!isClosed) {
-                    failed(
-                            failure instanceof CompletionException
-                                    ? Objects.requireNonNullElse(failure.getCause(), failure)
-                                    : failure);
+                } catch (RuntimeException e) {
+                    if (!threads.isShutdown()) {
+                        failed(e);
+                    }
                 }
             });
         }
 
-        private void failed(Throwable failure) {
-            boolean lacksBrokers =
-                    failure.getCause() instanceof MusterException refusal && ErrorStatus.isBrokerShortage(refusal);
+        private void failed(RuntimeException failure) {
+            ErrorCode code = failure instanceof MusterException known ? known.code() : ErrorCode.INTERNAL;
+            boolean lacksBrokers = failure instanceof MusterException known && ErrorStatus.isBrokerShortage(known);
             String why = Objects.requireNonNullElse(failure.getMessage(), failure.toString());
-            if (lacksBrokers
-                    || (failure instanceof MusterException e && e.code().isRetryable())) {
+            if (lacksBrokers || code.isRetryable() || code == ErrorCode.ALREADY_EXISTS) {
                 missing.put(name, "still waiting. " + why);
                 // The node reports a missing quorum itself.
-                Level level = lacksBrokers && !hasLoggedShortage.getAndSet(true) ? Level.WARN : Level.DEBUG;
-                LOG.log(level, "Still waiting to create resource {}. {}", name, why);
-                var unused = SharedThreads.after(RETRY_MS, this::attempt);
-            } else {
-                missing.put(name, "refused. " + why);
+                boolean warns = lacksBrokers && !hasLoggedShortage && System.nanoTime() - warnFromNs >= 0;
+                hasLoggedShortage |= warns;
+                LOG.log(warns ? Level.WARN : Level.DEBUG, "Still waiting to create resource {}. {}", name, why);
+                var unused = SharedThreads.after(WAITING_BACKOFF_MS.delay(++waits), this::enqueue);
+            } else if (code == ErrorCode.INVALID_ARGUMENT || code == ErrorCode.INTERNAL) {
                 LOG.error(
                         "The declared resource {} was refused, and is not retried until the next start. {}", name, why);
+                missing.put(name, "refused. " + why);
                 ended.complete(false);
+            } else {
+                LOG.log(
+                        refusals == 0 ? Level.ERROR : Level.DEBUG,
+                        "The declared resource {} was refused, and is retried with backoff. {}",
+                        name,
+                        why);
+                missing.put(name, "refused. " + why);
+                var unused = SharedThreads.after(REFUSED_BACKOFF_MS.delay(++refusals), this::enqueue);
             }
         }
     }

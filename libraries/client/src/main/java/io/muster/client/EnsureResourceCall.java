@@ -12,6 +12,7 @@ import io.muster.rpc.v1.ResourceInfo;
 import io.muster.text.Lengths;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /** One run of {@link MusterAdmin#ensureResource} or {@link MusterAdmin#applyResource}. All its requests share one deadline. Blocks. Used once, by one thread. */
@@ -37,20 +38,31 @@ final class EnsureResourceCall {
     }
 
     ResourceInfo ensure() {
-        return createOr(this::checked);
+        return createOr(this::createWhenPossible, this::checked);
+    }
+
+    /** Does not wait for brokers. A spec that contradicts the existing resource is INVALID_ARGUMENT, which tells it from a refused creation. */
+    ResourceInfo ensureNow() {
+        return createOr(() -> create(options), found -> {
+            try {
+                return checked(found);
+            } catch (MusterException e) {
+                throw new MusterException(ErrorCode.INVALID_ARGUMENT, String.valueOf(e.getMessage()), e);
+            }
+        });
     }
 
     ResourceInfo apply() {
-        return createOr(this::altered);
+        return createOr(this::createWhenPossible, this::altered);
     }
 
-    private ResourceInfo createOr(UnaryOperator<ResourceInfo> ifExists) {
+    private ResourceInfo createOr(Supplier<ResourceInfo> creation, UnaryOperator<ResourceInfo> ifExists) {
         Optional<ResourceInfo> existing = find(first);
         if (existing.isPresent()) {
             return ifExists.apply(existing.get());
         }
         try {
-            return createWhenPossible();
+            return creation.get();
         } catch (MusterException e) {
             if (e.code() != ErrorCode.ALREADY_EXISTS) {
                 throw e;

@@ -170,6 +170,12 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
         return calls.run(() -> resourceCall(name, spec).apply());
     }
 
+    /** Blocks. A node calls this by its name and parameter types ({@code NodeAdmin}). */
+    @SuppressWarnings("unused")
+    private ResourceInfo ensureNow(String name, ResourceSpec spec) {
+        return resourceCall(name, spec).ensureNow();
+    }
+
     private EnsureResourceCall resourceCall(String name, ResourceSpec spec) {
         return new EnsureResourceCall(name, spec, calls.by(ChangeOptions.getDefaultInstance()), calls.call());
     }
