@@ -31,7 +31,7 @@ final class NodeRoutes implements RouteSource, AutoCloseable {
     private final Function<FeedListener, Feed> log;
     private final RouteBoard board = new RouteBoard();
     private final AtomicReference<MetadataImage> shown = new AtomicReference<>(MetadataImage.EMPTY);
-    private @Nullable Feed feed;
+    private volatile @Nullable Feed feed;
     private @Nullable Periodic checking;
     private boolean closed;
     private long deadlineNs;
@@ -110,7 +110,9 @@ final class NodeRoutes implements RouteSource, AutoCloseable {
 
     @Override
     public boolean awaitOffset(long offset, Duration timeout) throws InterruptedException {
-        start();
+        if (feed == null) {
+            start();
+        }
         return board.awaitOffset(offset, timeout);
     }
 

@@ -12,13 +12,16 @@ import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /** The newest routes that a feed has brought, for everybody in this process who asks or watches. Thread-safe. */
 public final class RouteBoard implements FeedListener, RouteSource, AutoCloseable {
     private final Set<ListenerThread> watches = new LinkedHashSet<>();
     private volatile MetadataImage image = MetadataImage.EMPTY;
-    private boolean closed;
+    private volatile boolean closed;
+    /** Opens at the next change. Waiting on a monitor instead would pin a virtual thread to its carrier. */
+    private volatile CountDownLatch nextChange = new CountDownLatch(1);
 
     @Override
     public Routes routes() {
@@ -45,7 +48,7 @@ public final class RouteBoard implements FeedListener, RouteSource, AutoCloseabl
         if (isNewer(newer)) {
             image = newer;
             watches.forEach(watch -> watch.replaced(newer));
-            notifyAll();
+            signal();
         }
     }
 
@@ -57,7 +60,7 @@ public final class RouteBoard implements FeedListener, RouteSource, AutoCloseabl
         } else if (isNewer(newer)) {
             image = newer;
             watches.forEach(watch -> watch.applied(newer, batches));
-            notifyAll();
+            signal();
         }
     }
 
@@ -67,16 +70,22 @@ public final class RouteBoard implements FeedListener, RouteSource, AutoCloseabl
     }
 
     @Override
-    public synchronized boolean awaitOffset(long offset, Duration timeout) throws InterruptedException {
+    public boolean awaitOffset(long offset, Duration timeout) throws InterruptedException {
         long deadlineNs = Waits.deadlineNs(timeout);
-        while (image.nextOffset() <= offset) {
+        for (CountDownLatch change = nextChange; image.nextOffset() <= offset; change = nextChange) {
             long leftNs = deadlineNs - System.nanoTime();
             if (closed || leftNs <= 0) {
                 return false;
             }
-            TimeUnit.NANOSECONDS.timedWait(this, leftNs);
+            var unused = change.await(leftNs, TimeUnit.NANOSECONDS);
         }
         return true;
+    }
+
+    private void signal() {
+        CountDownLatch change = nextChange;
+        nextChange = new CountDownLatch(1);
+        change.countDown();
     }
 
     @Override
@@ -102,7 +111,7 @@ public final class RouteBoard implements FeedListener, RouteSource, AutoCloseabl
         List<ListenerThread> open;
         synchronized (this) {
             closed = true;
-            notifyAll();
+            signal();
             open = List.copyOf(watches);
         }
         open.forEach(ListenerThread::close);
