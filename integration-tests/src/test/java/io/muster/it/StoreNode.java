@@ -70,7 +70,7 @@ public final class StoreNode {
         }
     }
 
-    private static Optional<PartitionInfo> describe(Muster muster, Partition partition) {
+    public static Optional<PartitionInfo> describe(Muster muster, Partition partition) {
         try {
             return Optional.of(Answers.await(muster.admin()
                             .describePartition(DescribePartitionRequest.newBuilder()

@@ -1,0 +1,122 @@
+package io.muster.it.matrix;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.muster.Muster;
+import io.muster.client.Answers;
+import io.muster.client.restart.RestartReport;
+import io.muster.exit.LeaveResult;
+import io.muster.log.v1.OperationKind;
+import io.muster.log.v1.OperationState;
+import io.muster.rpc.v1.ChangeOperationRequest;
+import io.muster.rpc.v1.ListOperationsRequest;
+import io.muster.rpc.v1.OperationAction;
+import io.muster.rpc.v1.OperationInfo;
+import io.muster.rpc.v1.OperationReply;
+import io.muster.rpc.v1.StartOperationRequest;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/** The columns of the matrix. Each begins with nodes 1 to 3, even and healthy. */
+enum Event {
+    /** Runs in a JVM of its own. Node 1 is the only voter, so it declares its resources while it writes the first batch. */
+    FIRST_START(Kind.UNPLANNED, cluster -> () -> {}),
+    JOIN(Kind.BALANCING, cluster -> {
+        cluster.start(4);
+        return () -> cluster.stop(Event::leave, 4);
+    }),
+    CLOSE(Kind.ONE_NODE, cluster -> stop(cluster, Muster::close)),
+    LEAVE(Kind.ONE_NODE, cluster -> stop(cluster, Event::leave)),
+    DRAIN(Kind.ONE_NODE, cluster -> {
+        awaitProgress(
+                cluster,
+                cluster.admin.drainBroker(Event.SUBJECT),
+                operation -> operation.getState() == OperationState.DONE);
+        return () -> Answers.await(cluster.admin.setBrokerCordon(Event.SUBJECT, false));
+    }),
+    MAINTENANCE(Kind.ONE_NODE, Event::maintenance),
+    RESTART_RUN(Kind.NODE_BY_NODE, cluster -> {
+        RestartReport report = cluster.restartRun();
+        assertThat(report.end()).as(report.reason()).isEqualTo(RestartReport.End.DONE);
+        return () -> {};
+    }),
+    KILL(Kind.UNPLANNED, cluster -> stop(cluster, Muster::kill)),
+    RESTART_ALL(Kind.UNPLANNED, cluster -> {
+        cluster.stop(Muster::close, 1, 2, 3);
+        cluster.start(1, 2, 3);
+        return () -> {};
+    });
+
+    static final int SUBJECT = 2;
+
+    /** Each kind promises what the earlier ones do. */
+    enum Kind {
+        /** The event completes, and no acknowledged write is lost. */
+        UNPLANNED,
+        /** No action overlaps its successor. */
+        NODE_BY_NODE,
+        /** The partitions that stay are not disturbed. */
+        ONE_NODE,
+        /** The cluster becomes even without interrupting the application. */
+        BALANCING
+    }
+
+    private final Kind kind;
+    private final Function<Cluster, Runnable> action;
+
+    Event(Kind kind, Function<Cluster, Runnable> action) {
+        this.kind = kind;
+        this.action = action;
+    }
+
+    boolean promises(Kind promise) {
+        return kind.compareTo(promise) >= 0;
+    }
+
+    /** Returns what undoes the event. */
+    Runnable happen(Cluster cluster) {
+        return action.apply(cluster);
+    }
+
+    private static Runnable stop(Cluster cluster, Consumer<Muster> how) {
+        cluster.stop(how, SUBJECT);
+        return () -> cluster.start(SUBJECT);
+    }
+
+    private static void leave(Muster member) {
+        assertThat(member.leave(Cluster.TIMEOUT)).isEqualTo(new LeaveResult(true, List.of()));
+    }
+
+    private static Runnable maintenance(Cluster cluster) {
+        StartOperationRequest request = StartOperationRequest.newBuilder()
+                .setKind(OperationKind.MAINTENANCE)
+                .addBrokers(SUBJECT)
+                .setDurationMs(600_000)
+                .build();
+        long id = awaitProgress(
+                cluster,
+                cluster.admin.startOperation(request),
+                operation -> operation.getDone() + operation.getStaying() >= operation.getTotal());
+        return () -> Answers.await(cluster.admin.changeOperation(ChangeOperationRequest.newBuilder()
+                .setId(id)
+                .setAction(OperationAction.CANCEL)
+                .build()));
+    }
+
+    private static long awaitProgress(
+            Cluster cluster, CompletionStage<OperationReply> started, Predicate<OperationInfo> isDone) {
+        long id = Answers.await(started).getOperation().getId();
+        ListOperationsRequest request =
+                ListOperationsRequest.newBuilder().setId(id).build();
+        await().atMost(Cluster.TIMEOUT)
+                .until(
+                        () -> Answers.await(cluster.admin.listOperations(request))
+                                .getOperations(0),
+                        isDone);
+        return id;
+    }
+}
