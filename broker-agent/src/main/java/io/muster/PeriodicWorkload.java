@@ -46,8 +46,8 @@ final class PeriodicWorkload implements Workload {
     }
 
     private void run(Ownership ownership) {
-        // A hand-over would wait for a run that begins during beforeRelease.
-        boolean isRevoked = ownership instanceof OwnershipHandle handle && handle.isInPlannedHandOver();
+        // A hand-over would wait for a run that begins just before the revoke, or during beforeRelease.
+        boolean isRevoked = ownership instanceof OwnershipHandle handle && !handle.admitsJob();
         if (isRevoked || !running.add(ownership.partition())) {
             return;
         }

@@ -5,7 +5,7 @@ import java.util.concurrent.Callable;
 
 /**
  * The right to act as leader of one partition at one leader epoch, while the broker's lease is valid. Thread-safe. {@link #awaitValid}
- * blocks, and a guard may wait briefly while balancing takes the partition.
+ * blocks, and so may the guard or hold that follows a long action; see {@link #guard}.
  *
  * <p>Leases guarantee that no two brokers have a valid ownership of one partition at the same time, if the rates of their clocks differ by no
  * more than the drift margin. But a thread that is paused between the check and its effect can still act late. Where that matters, let the
@@ -54,10 +54,13 @@ public interface Ownership {
     }
 
     /**
-     * Runs {@code action} on this thread if the ownership is valid now. A hand-over waits for running guarded actions, up to the release
-     * timeout; a stopping node waits up to its shutdown timeout. Balancing leaves the partition here until no action runs, and may delay a new one
-     * for up to two seconds to find that moment. An expired lease does not wait, so an action that is longer than the lease can overlap with
-     * the next owner after a failure.
+     * Runs {@code action} on this thread if the ownership is valid now. A drain, a leave and maintenance wait for running actions up to the
+     * <em>action limit</em>: the larger of the release timeout and {@code shutdown.timeout.ms}. A stop waits up to the latter, and an operator's
+     * move up to the former. Balancing waits until they end. An expired lease does not wait, so an action that is longer than the lease can
+     * overlap with the next owner after a failure.
+     *
+     * <p>This never blocks between actions of under a second. After a longer one, it may wait for up to a second while balancing takes the
+     * partition. Call other partitions outside the guard: two that move at once would wait for each other.
      *
      * @return the action's result
      * @throws NotOwnerException if the ownership is not valid; the action was not started
@@ -76,7 +79,7 @@ public interface Ownership {
 
     /**
      * An alternative to {@link #guard} for frameworks with separate before and after hooks: a hand-over waits until the hold is closed. Always
-     * close it, from any thread; closing is idempotent.
+     * close it, from any thread; closing is idempotent. It blocks only where {@code guard} would, so event loops can use it for requests.
      *
      * @throws NotOwnerException if the ownership is not valid
      */

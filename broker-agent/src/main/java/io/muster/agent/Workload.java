@@ -127,8 +127,8 @@ public interface Workload {
      * Called when this broker no longer leads the partition. The ownership is already invalid. Stop the work and return.
      *
      * <p>The next leader starts when this method has returned and the last guarded action has finished. It waits up to the resource's release
-     * timeout ({@code broker.release.timeout.ms} unless set), and then for at most one lease. A stopping node waits for a guarded
-     * action up to {@code shutdown.timeout.ms}, and balancing waits for it before it calls this method. Other partitions are not affected.
+     * timeout ({@code broker.release.timeout.ms} unless set), and then for at most one lease. A guarded action may have
+     * {@linkplain Ownership#guard more time}. Other partitions are not affected.
      *
      * @param ownership the one given to {@link #lead}
      * @param timeLeft how long the cluster waits for this call; zero if the lease or the release timeout has expired

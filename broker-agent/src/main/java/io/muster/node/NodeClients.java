@@ -44,7 +44,7 @@ record NodeClients(NodeConfig config, StorageDirectory storage, SeverableChannel
                 marks,
                 channels,
                 voter == null ? FeedChoice.OTHERS : voter::feed);
-        agentMetrics.bind(made::status, made::failingJobs);
+        agentMetrics.bind(made::status, made::failingJobs, made::oldestActionSeconds);
         return made;
     }
 

@@ -106,17 +106,16 @@ final class CallDeadlines {
         }
     }
 
-    void returned(LocalReplica replica, Callback call, boolean hasSucceeded) {
+    void returned(LocalReplica replica, Callback call, CallResult result) {
         if (waits.isEmpty()) {
             return;
         }
         // Hung calls return when they are cancelled. Each would give the later ones a whole new timeout.
-        PreparationHandle preparation = call.preparation();
-        if (preparation == null || !preparation.isCancelled()) {
+        if (result != CallResult.CANCELLED) {
             returned.merge(new CallQueue(call.partition().resourceId(), call.kind()), call.id(), Math::min);
         }
         Wait wait = waits.get(replica);
-        Miss miss = wait == null || !hasSucceeded ? null : wait.miss;
+        Miss miss = wait == null || result != CallResult.SUCCEEDED ? null : wait.miss;
         hasSucceededLate |= miss != null;
         if (miss != null && timeouts.succeededLate(miss.timeout(), miss.inForceMs())) {
             LOG.warn(

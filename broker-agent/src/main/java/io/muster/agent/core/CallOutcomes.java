@@ -20,10 +20,8 @@ final class CallOutcomes {
         this.listener = listener;
     }
 
-    /** The call has returned, or thrown {@code thrown}. */
-    void returned(LocalReplica replica, Callback call, @Nullable Throwable thrown, long nowNs) {
-        PreparationHandle preparation = call.preparation();
-        Throwable failure = preparation != null && preparation.isCancelled() ? null : thrown;
+    /** @param failure null if the call has succeeded or was cancelled */
+    void returned(LocalReplica replica, Callback call, @Nullable Throwable failure, long nowNs) {
         boolean isRetried =
                 switch (call.kind()) {
                     case PREPARE, LEAD -> true;

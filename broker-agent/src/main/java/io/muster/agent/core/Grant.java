@@ -17,6 +17,7 @@ final class Grant {
     private State state = State.OPEN;
     private long closedAtNs;
     private long revokeOffset;
+    private long actionLimitNs;
     private boolean outwaitsTimeout;
 
     Grant(OwnershipHandle ownership) {
@@ -102,7 +103,16 @@ final class Grant {
         return revokeOffset;
     }
 
-    /** True while an optional hand-over or a stop waits for a guarded action beyond the release timeout. */
+    void limitActionsTo(long deadlineNs) {
+        actionLimitNs = deadlineNs;
+    }
+
+    /** When the action limit of its hand-over expires. */
+    long actionLimitNs() {
+        return actionLimitNs;
+    }
+
+    /** True while an optional hand-over, a drain or a stop waits for a guarded action beyond the release timeout. */
     boolean outwaitsTimeout() {
         return outwaitsTimeout;
     }

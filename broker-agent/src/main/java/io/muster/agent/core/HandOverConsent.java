@@ -4,11 +4,16 @@ import io.muster.agent.Partition;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.rpc.v1.HandOverRequest;
 import io.muster.rpc.v1.Heartbeat;
+import io.muster.rpc.v1.Registered;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Answers the controller's requests to give up partitions for optional moves. Not thread-safe. */
@@ -18,24 +23,37 @@ final class HandOverConsent {
 
     private static final class Request {
         private final HandOverRequest message;
-        private @Nullable OwnershipHandle asked;
+        private @Nullable HandOverGate asked;
+        private long askFromNs = Long.MIN_VALUE;
         private boolean isAgreed;
 
         Request(HandOverRequest message) {
             this.message = message;
         }
+
+        boolean offers() {
+            return !isAgreed && asked != null && asked.offers();
+        }
     }
 
     private final LongSupplier clock;
     private final boolean canDelay;
+    private final Supplier<HandOverLimits> limits;
     private final List<Long> unsent = new ArrayList<>();
     private Map<PartitionKey, Request> requests = Map.of();
     private long nextNs = Nanos.NEVER;
+    private boolean acceptsOffers;
+    private boolean hasNewOffer;
 
     /** @param canDelay see {@link AgentOutputs#canDelayActions} */
-    HandOverConsent(LongSupplier clock, boolean canDelay) {
+    HandOverConsent(LongSupplier clock, boolean canDelay, Supplier<HandOverLimits> limits) {
         this.clock = clock;
         this.canDelay = canDelay;
+        this.limits = limits;
+    }
+
+    void registered(Registered answer) {
+        acceptsOffers = answer.getAcceptsHandOverOffers();
     }
 
     /** Replaces the requests. The next {@link #takeDue} returns their partitions. */
@@ -48,7 +66,7 @@ final class HandOverConsent {
         }
         requests.forEach((key, request) -> {
             if (request.asked != null && next.get(key) != request) {
-                request.asked.withdrawHandOverRequest();
+                request.asked.withdraw();
             }
         });
         requests = next;
@@ -64,22 +82,35 @@ final class HandOverConsent {
     /** The replica has taken a step. A running {@code lead} is awaited like an action, and so is the first one before it begins. */
     void update(LocalReplica replica) {
         Request request = requests.isEmpty() ? null : requests.get(PartitionKey.of(replica.partition()));
-        if (request == null
-                || request.isAgreed
-                || replica.leadEpoch() != request.message.getLeaderEpoch()
-                || replica.phase() == ReplicaPhase.STARTING) {
+        if (request == null || request.isAgreed || replica.leadEpoch() != request.message.getLeaderEpoch()) {
             return;
         }
         OwnershipHandle ownership = replica.ownership();
         boolean wasLed = ownership != null && ownership.epoch() == replica.leadEpoch();
-        if (!wasLed && replica.attempts().failures() == 0) {
+        if (replica.phase() == ReplicaPhase.STARTING
+                || (!wasLed && replica.attempts().failures() == 0)) {
+            // The first job usually begins just after lead has returned.
+            request.askFromNs = clock.getAsLong() + 2 * CHECK_INTERVAL_NS;
             return;
         }
-        request.asked = ownership;
-        request.isAgreed = ownership == null || ownership.isClosed() || ownership.requestHandOver(clock, canDelay);
+        if (ownership == null || ownership.isClosed()) {
+            request.isAgreed = true;
+        } else if (clock.getAsLong() >= request.askFromNs) {
+            ask(request, ownership.gate(clock, canDelay), replica.target());
+        }
         if (request.isAgreed) {
             unsent.add(request.message.getId());
         }
+    }
+
+    /** A controller of an earlier release knows only agreements, and cancels a hand-over one minute after the release timeout. */
+    private void ask(Request request, HandOverGate gate, ReplicaTarget target) {
+        Duration limit = limits.get().action(target);
+        Duration earlierLimit = limits.get().release(target).plusSeconds(30);
+        request.asked = gate;
+        request.isAgreed = gate.request(acceptsOffers || limit.compareTo(earlierLimit) < 0 ? limit : earlierLimit)
+                || (!acceptsOffers && gate.offers());
+        hasNewOffer |= request.offers();
     }
 
     /** The partitions to {@link #update} now, as far as {@code image} has their resources. */
@@ -98,11 +129,20 @@ final class HandOverConsent {
     }
 
     boolean hasUnsent() {
-        return !unsent.isEmpty();
+        return hasNewOffer || !unsent.isEmpty();
     }
 
     void fill(Heartbeat.Builder heartbeat) {
         heartbeat.addAllAgreedHandOvers(unsent);
         unsent.clear();
+        hasNewOffer = false;
+        // The controller accepts one offer at a time, so one of each resource is enough.
+        Set<Long> resources = new HashSet<>();
+        for (Request request : requests.values()) {
+            if (!resources.contains(request.message.getResourceId()) && request.offers()) {
+                resources.add(request.message.getResourceId());
+                heartbeat.addOfferedHandOvers(request.message.getId());
+            }
+        }
     }
 }

@@ -328,12 +328,12 @@ final class LocalReplica {
     }
 
     /** The running call has returned, or thrown {@code failure}. */
-    void returned(@Nullable Throwable failure) {
+    void returned(CallResult result, @Nullable Throwable failure) {
         Callback ended = Objects.requireNonNull(call);
         call = null;
         switch (ended.kind()) {
-            case PREPARE -> prepareReturned(Objects.requireNonNull(ended.preparation()), failure == null);
-            case LEAD -> enter(failure == null ? ReplicaPhase.LEADING : ReplicaPhase.STANDBY);
+            case PREPARE -> prepareReturned(Objects.requireNonNull(ended.preparation()), result, failure == null);
+            case LEAD -> enter(result == CallResult.SUCCEEDED ? ReplicaPhase.LEADING : ReplicaPhase.STANDBY);
             case RELEASE -> enter(ReplicaPhase.STANDBY);
             case DROP -> enter(ReplicaPhase.EMPTY);
             case REPLICAS_CHANGED -> {
@@ -346,11 +346,11 @@ final class LocalReplica {
         }
     }
 
-    private void prepareReturned(PreparationHandle preparation, boolean succeeded) {
+    private void prepareReturned(PreparationHandle preparation, CallResult result, boolean hasReturned) {
         preparation.end();
-        if (succeeded && !preparation.isCancelled()) {
+        if (result == CallResult.SUCCEEDED) {
             enter(ReplicaPhase.STANDBY);
-        } else if (succeeded || phase.hasData() || (preparation.isCancelled() && preparation.hasStarted())) {
+        } else if (hasReturned || phase.hasData() || (result == CallResult.CANCELLED && preparation.hasStarted())) {
             enter(ReplicaPhase.STORED);
         } else {
             enter(ReplicaPhase.EMPTY);

@@ -5,12 +5,14 @@ import io.muster.rpc.v1.LeaseRenewal;
 import io.muster.rpc.v1.PartitionRefs;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Which of this broker's hand-overs are optional, according to the controller's latest answer. Not thread-safe. */
+/** Which of this broker's hand-overs are optional or part of a drain, according to the controller's latest answer. Not thread-safe. */
 final class OptionalMoves {
     private final Set<PartitionKey> optional = new HashSet<>();
+    private final Set<PartitionKey> draining = new HashSet<>();
     /** A hand-over that leaves the list may have been cancelled. Only an image with the offset of that answer tells. */
     private final Map<PartitionKey, Long> unlistedAt = new HashMap<>();
     /** The answer covers every revoke below this offset. A controller of an earlier release has no optional hand-overs at any offset. */
@@ -21,9 +23,14 @@ final class OptionalMoves {
         offset = renewal.hasOptionalReleases() ? renewal.getOptionalReleases().getOffset() : Long.MAX_VALUE;
         optional.forEach(key -> unlistedAt.put(key, offset));
         unlistedAt.values().removeIf(at -> at <= appliedOffset || !renewal.hasOptionalReleases());
-        optional.clear();
-        for (PartitionRefs refs : renewal.getOptionalReleases().getPartitionsList()) {
-            refs.getPartitionsList().forEach(number -> optional.add(new PartitionKey(refs.getResourceId(), number)));
+        replace(optional, renewal.getOptionalReleases().getPartitionsList());
+        replace(draining, renewal.getOptionalReleases().getDrainingList());
+    }
+
+    private static void replace(Set<PartitionKey> keys, List<PartitionRefs> listed) {
+        keys.clear();
+        for (PartitionRefs refs : listed) {
+            refs.getPartitionsList().forEach(number -> keys.add(new PartitionKey(refs.getResourceId(), number)));
         }
     }
 
@@ -38,5 +45,9 @@ final class OptionalMoves {
 
     boolean isListed(Partition partition) {
         return optional.contains(PartitionKey.of(partition));
+    }
+
+    boolean isDraining(Partition partition) {
+        return draining.contains(PartitionKey.of(partition));
     }
 }

@@ -10,31 +10,25 @@ import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.resource.Resource;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An ownership within one {@link Tenure}. Thread-safe; guards take no lock unless an optional move has asked for the partition ({@link HandOverGate}). One word holds "closed" and the number of guarded actions in
- * flight. It counts them in two generations, so that {@link LongActions} can tell one long action from many short ones.
+ * An ownership within one {@link Tenure}. Thread-safe; guards take no lock unless an optional move has asked for the partition ({@link HandOverGate}).
  *
- * <p>Why nothing slips through: an action first counts itself in and only then looks at the closed bit (in the same atomic
- * step) and at the lease. So whoever closes either sees the action in the count and waits for it, or the action sees the
+ * <p>Why nothing slips through: an action first counts itself in and only then looks at the closed bit, in the same word of
+ * its {@link ActionCounter}, and at the lease. So whoever closes either sees the action in the count and waits for it, or the action sees the
  * closed bit and does not start. Once closed and at zero it stays so: later entrants count in and out without starting.
  *
  * <p>Closing it also binds it to the lease of that moment. A later lease of the tenure does not cover its actions, because the partition
  * may have gone to another broker between the two. A planned hand-over binds it in the same way before it is closed.
  */
 public final class OwnershipHandle implements Ownership {
-    private static final long CLOSED = 1;
-    private static final long ONE_ACTION = 2;
-    private static final long ONE_ACTION_OF_OTHER_GENERATION = 1L << 32;
 
     /** How far ahead {@link #validUntilNanos} is while no lease limits the ownership. */
     private static final long UNLIMITED_NS = Duration.ofDays(1).toNanos();
@@ -43,9 +37,7 @@ public final class OwnershipHandle implements Ownership {
     private final long epoch;
     private volatile Tenure tenure;
     private final Host host;
-    private final AtomicLong word = new AtomicLong();
-    /** What a new action adds to the word. */
-    private volatile long generation = ONE_ACTION;
+    private final ActionCounter actions = new ActionCounter();
 
     private final AtomicBoolean isWatched = new AtomicBoolean();
     private volatile boolean isInPlannedHandOver;
@@ -61,8 +53,6 @@ public final class OwnershipHandle implements Ownership {
     private volatile @Nullable ReadySetHandle readySet;
     /** Null until an optional move asks for the partition. */
     private volatile @Nullable HandOverGate gate;
-
-    private volatile boolean wasBusy;
 
     /** The agent that the ownership belongs to. Its methods are called from any thread. */
     interface Host {
@@ -154,12 +144,12 @@ public final class OwnershipHandle implements Ownership {
 
     @Override
     public <T> T guard(Callable<T> action) throws Exception {
-        long counted = generation;
-        HandOverGate.Pass pass = begin(counted);
+        long counted = actions.unit();
+        ActionPattern.Action observed = begin(counted, false);
         try {
             return action.call();
         } finally {
-            end(counted, pass);
+            end(counted, false, observed);
         }
     }
 
@@ -176,12 +166,12 @@ public final class OwnershipHandle implements Ownership {
 
     @Override
     public Hold hold() {
-        long counted = generation;
-        HandOverGate.Pass pass = begin(counted);
+        long counted = actions.unit();
+        ActionPattern.Action observed = begin(counted, true);
         AtomicBoolean isOpen = new AtomicBoolean(true);
         return () -> {
             if (isOpen.getAndSet(false)) {
-                end(counted, pass);
+                end(counted, true, observed);
             }
         };
     }
@@ -245,54 +235,51 @@ public final class OwnershipHandle implements Ownership {
      *
      * @throws NotOwnerException if it may not begin; then {@link #end} must not be called
      */
-    private HandOverGate.@Nullable Pass begin(long counted) {
-        boolean isClosed = (word.getAndAdd(counted) & CLOSED) != 0;
+    private ActionPattern.@Nullable Action begin(long counted, boolean isHold) {
         HandOverGate asked = gate;
-        HandOverGate.Pass pass = asked == null ? null : asked.enter();
-        boolean isReleased = isClosed || (asked != null && isClosed()) || (pass != null && pass.isRefused());
-        String refusal = isReleased ? "it was released" : isCovered() ? "" : "the lease has expired";
+        ActionPattern.Action observed = null;
+        if (asked == null || !asked.isAsked()) {
+            actions.add(counted);
+        } else {
+            observed = asked.enter(counted, isHold);
+            if (observed == null) {
+                throw new NotOwnerException(this, "it was released");
+            }
+        }
+        String refusal = isClosed() ? "it was released" : isCovered() ? "" : "the lease has expired";
         if (!refusal.isEmpty()) {
-            end(counted, pass);
+            end(counted, isHold, observed);
             throw new NotOwnerException(this, refusal);
         }
         if (!isWatched.get() && !isWatched.getAndSet(true)) {
             host.acts(this);
         }
-        return pass;
+        return observed;
     }
 
     /** A guarded action has ended. */
-    private void end(long counted, HandOverGate.@Nullable Pass pass) {
-        if (pass != null) {
-            Objects.requireNonNull(gate).leave(pass);
-        }
-        if (word.addAndGet(-counted) == CLOSED) {
+    private void end(long counted, boolean isHold, ActionPattern.@Nullable Action observed) {
+        HandOverGate asked = gate;
+        if (asked == null || !asked.isAsked() ? actions.remove(counted) : asked.leave(counted, isHold, observed)) {
             host.changed(this);
             releaseSuccessor();
         }
-        HandOverGate asked = gate;
-        if (asked != null) {
-            asked.actionEnded();
-        }
     }
 
-    /** See {@link HandOverGate#request}; {@link Host#changed} announces an agreement. Only for the agent's thread. */
-    boolean requestHandOver(LongSupplier clock, boolean canDelay) {
+    /** The gate for a request of balancing; {@link Host#changed} announces an agreement. Only for the agent's thread. */
+    HandOverGate gate(LongSupplier clock, boolean canDelay) {
         HandOverGate asked = gate;
         if (asked == null) {
-            asked = new HandOverGate(clock, this::actionCount, () -> wasBusy, () -> host.changed(this), canDelay);
+            asked = new HandOverGate(clock, actions, () -> host.changed(this), canDelay);
             gate = asked;
         }
-        return asked.request();
+        return asked;
     }
 
-    /** An action has run for longer than the release timeout. */
-    void noteLongAction() {
-        wasBusy = true;
-    }
-
-    void withdrawHandOverRequest() {
-        withGate(HandOverGate::withdraw);
+    /** For a declared job: waits if the owner has just agreed to a hand-over, and returns false if the ownership is revoked. */
+    public boolean admitsJob() {
+        withGate(HandOverGate::awaitRevoke);
+        return !isInPlannedHandOver;
     }
 
     /** It is revoked, and stays valid for {@code beforeRelease}. */
@@ -307,20 +294,19 @@ public final class OwnershipHandle implements Ownership {
         }
     }
 
-    /** True if a guard would wait now, because of an optional move. */
+    /** True if a hold would wait now, because of an optional move. */
     public boolean delaysActions() {
         HandOverGate asked = gate;
-        return asked != null && asked.delaysActions();
+        return asked != null && asked.delays(true);
     }
 
-    private long actionCount() {
-        long actions = word.get() & ~CLOSED;
-        return actions / ONE_ACTION_OF_OTHER_GENERATION + actions % ONE_ACTION_OF_OTHER_GENERATION / ONE_ACTION;
+    ActionCounter actions() {
+        return actions;
     }
 
     /** This closed ownership's actions continue under {@code next}, so whatever waits for that one also waits for them. */
     void passActionsTo(OwnershipHandle next) {
-        next.word.addAndGet(ONE_ACTION);
+        next.actions.add(ActionCounter.ONE);
         successor.set(next);
         if (isDrained()) {
             releaseSuccessor();
@@ -330,19 +316,8 @@ public final class OwnershipHandle implements Ownership {
     private void releaseSuccessor() {
         OwnershipHandle next = successor.getAndSet(null);
         if (next != null) {
-            next.end(ONE_ACTION, null);
+            next.end(ActionCounter.ONE, false, null);
         }
-    }
-
-    /** Begins the next generation of actions. Returns false, and does nothing, while an action of the previous one still runs. */
-    boolean nextGeneration() {
-        boolean isFirst = generation == ONE_ACTION;
-        long actions = word.get() & ~CLOSED;
-        if ((isFirst ? actions / ONE_ACTION_OF_OTHER_GENERATION : actions % ONE_ACTION_OF_OTHER_GENERATION) != 0) {
-            return false;
-        }
-        generation = isFirst ? ONE_ACTION_OF_OTHER_GENERATION : ONE_ACTION;
-        return true;
     }
 
     /** Returns true if no action runs; the next one is then announced through {@link Host#acts}. */
@@ -353,7 +328,7 @@ public final class OwnershipHandle implements Ownership {
 
     /** True while a guarded action runs. */
     public boolean hasActions() {
-        return word.get() >= ONE_ACTION;
+        return actions.count() > 0;
     }
 
     /** True while a guarded action runs under a valid lease. Nobody else may own the partition then, even if this handle is closed. */
@@ -386,7 +361,7 @@ public final class OwnershipHandle implements Ownership {
     /** Refuses every new action; those that are running go on. Idempotent. */
     void close() {
         bindToLease();
-        word.getAndUpdate(w -> w | CLOSED);
+        actions.close();
         withGate(HandOverGate::closed);
         tenure.signal();
         ReadySetHandle kept = readySet;
@@ -423,12 +398,12 @@ public final class OwnershipHandle implements Ownership {
     }
 
     boolean isClosed() {
-        return (word.get() & CLOSED) != 0;
+        return actions.isClosed();
     }
 
     /** Closed, and no guarded action is in flight: nothing will ever run under this ownership again. */
     boolean isDrained() {
-        return word.get() == CLOSED;
+        return actions.isDrained();
     }
 
     /** The lease that covers its actions. */

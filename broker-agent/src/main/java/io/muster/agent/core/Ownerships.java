@@ -39,11 +39,10 @@ final class Ownerships {
     /** Replicas whose open ownership stays valid without a lease. */
     private final Set<LocalReplica> outliving = new HashSet<>();
 
-    private final Duration shutdownTimeout;
-    /** The longest release timeout that exceeds {@link #shutdownTimeout} and was logged. */
+    /** The longest release timeout that exceeds the shutdown timeout and was logged. */
     private Duration warnedOf = Duration.ZERO;
 
-    private Duration releaseTime;
+    private HandOverLimits limits;
     private int open;
 
     Ownerships(
@@ -56,19 +55,23 @@ final class Ownerships {
         this.outputs = outputs;
         this.host = host;
         this.replicated = replicated;
-        this.releaseTime = Duration.ofMillis(settings.releaseTimeoutMs());
-        this.shutdownTimeout = Duration.ofMillis(settings.shutdownTimeoutMs());
+        this.limits = new HandOverLimits(
+                Duration.ofMillis(settings.releaseTimeoutMs()), Duration.ofMillis(settings.shutdownTimeoutMs()));
         this.listener = listener;
         this.timeouts = new ReleaseTimeouts(host.nodeId(), leaving);
     }
 
     /** How long the cluster waits from now on. */
     void releaseTime(Duration newReleaseTime) {
-        releaseTime = newReleaseTime;
+        limits = new HandOverLimits(newReleaseTime, limits.shutdownTimeout());
     }
 
     Duration releaseTime() {
-        return releaseTime;
+        return limits.releaseTimeout();
+    }
+
+    HandOverLimits limits() {
+        return limits;
     }
 
     /** Opens the ownership for {@code lead}, unless a failed {@code lead} or a cancelled hand-over has left one open. */
@@ -140,15 +143,13 @@ final class Ownerships {
             warnOfLongReleaseTimeout(replica);
         }
         if (grant != null && replica.target().releases() && !grant.isAbandoned()) {
-            timeouts.start(
-                    replica,
-                    grant,
-                    nowNs + replica.target().releaseTimeout(releaseTime).toNanos());
+            timeouts.start(replica, grant, limits, nowNs);
         }
     }
 
     private void warnOfLongReleaseTimeout(LocalReplica replica) {
-        Duration timeout = replica.target().releaseTimeout(releaseTime);
+        Duration timeout = limits.release(replica.target());
+        Duration shutdownTimeout = limits.shutdownTimeout();
         if (timeout.compareTo(shutdownTimeout) > 0 && timeout.compareTo(warnedOf) > 0 && !shutdownTimeout.isZero()) {
             warnedOf = timeout;
             LOG.warn(
@@ -166,7 +167,7 @@ final class Ownerships {
         if (!owning.isEmpty()) {
             LOG.warn(
                     "Broker {}: {} has expired, and a guarded action or a callback of {}{} still runs. The next owners may start"
-                            + " before it ends.",
+                            + " before it ends. " + ReleaseTimeouts.CALLS_OUTSIDE_GUARDS,
                     host.nodeId(),
                     BrokerKeys.SHUTDOWN_TIMEOUT_MS.name(),
                     owning.stream()
@@ -196,7 +197,7 @@ final class Ownerships {
     /** How long the cluster waits for a {@code beforeRelease} or {@code release} that begins now. */
     Duration timeLeft(LocalReplica replica, long nowNs) {
         return Objects.requireNonNull(replica.ownership()).lease().holds()
-                ? timeouts.left(replica, nowNs).orElse(replica.target().releaseTimeout(releaseTime))
+                ? timeouts.left(replica, nowNs).orElse(limits.release(replica.target()))
                 : Duration.ZERO;
     }
 

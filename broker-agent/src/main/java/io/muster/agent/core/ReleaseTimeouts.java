@@ -17,13 +17,17 @@ import java.util.TreeSet;
  * still runs. That is as safe as the end of the whole lease, and costs no other partition.
  *
  * <p>The timeout also ends an ownership that is still open for {@code beforeRelease}. An optional hand-over then keeps waiting for as long
- * as a guarded action runs, or until the controller cancels it. So does a stopping broker, until its shutdown timeout. Not thread-safe.
+ * as a guarded action runs, or until the controller cancels it. So does a stopping broker, until its shutdown timeout, and
+ * one that an operation empties, until the action limit. Not thread-safe.
  */
 final class ReleaseTimeouts {
     private static final SafeLogger LOG = SafeLogger.of(ReleaseTimeouts.class);
 
     /** How often a hand-over that waits for a guarded action checks whether it is still optional. */
     private static final long RECHECK_NS = 100_000_000L;
+
+    static final String CALLS_OUTSIDE_GUARDS =
+            "If an action calls other partitions, make those calls outside the guard: two moving partitions wait for each other.";
 
     /** What a timer waits for. */
     private enum Awaits {
@@ -52,9 +56,14 @@ final class ReleaseTimeouts {
     }
 
     /** A hand-over waits for {@code grant}. Does nothing if its timer runs. */
-    void start(LocalReplica replica, Grant grant, long dueNs) {
+    void start(LocalReplica replica, Grant grant, HandOverLimits limits, long nowNs) {
         if (!byReplica.containsKey(replica)) {
-            add(replica, grant, Awaits.TIMEOUT, dueNs);
+            grant.limitActionsTo(nowNs + limits.action(replica.target()).toNanos());
+            add(
+                    replica,
+                    grant,
+                    Awaits.TIMEOUT,
+                    nowNs + limits.release(replica.target()).toNanos());
         }
     }
 
@@ -106,7 +115,8 @@ final class ReleaseTimeouts {
         if (!abandoned.isEmpty()) {
             LOG.warn(
                     "Broker {}: release or a guarded action of {}{} exceeded the release timeout; the next owner no longer "
-                            + "waits for it. Raise the timeout with 'muster resources alter --release-timeout'.",
+                            + "waits for it. Raise the timeout with 'muster resources alter --release-timeout'. "
+                            + CALLS_OUTSIDE_GUARDS,
                     me,
                     abandoned.get(0).partition(),
                     abandoned.size() > 1 ? " and " + (abandoned.size() - 1) + " more" : "");
@@ -124,7 +134,11 @@ final class ReleaseTimeouts {
         }
         boolean isOptional =
                 ownership.isInPlannedHandOver() && optional.mayBeOptional(replica.partition(), grant.revokeOffset());
-        grant.outwaitTimeout(ownership.hasActions() && (isOptional || isAwaitedByStop(replica, ownership)));
+        boolean isAwaitedByDrain = ownership.isInPlannedHandOver()
+                && optional.isDraining(replica.partition())
+                && nowNs < grant.actionLimitNs();
+        grant.outwaitTimeout(
+                ownership.hasActions() && (isOptional || isAwaitedByDrain || isAwaitedByStop(replica, ownership)));
         if (grant.outwaitsTimeout()) {
             add(replica, grant, Awaits.GUARDED_ACTIONS, nowNs + RECHECK_NS);
         } else {

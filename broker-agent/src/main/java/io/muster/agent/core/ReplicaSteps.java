@@ -68,7 +68,7 @@ final class ReplicaSteps {
         this.deadlines = new CallDeadlines(settings, outputs::isQueued, prepareAdmission::predecessorOf);
         this.reports = new Reports(
                 deadlines,
-                new HandOverConsent(clock::getAsLong, outputs.canDelayActions()),
+                new HandOverConsent(clock::getAsLong, outputs.canDelayActions(), ownerships::limits),
                 new StartingLeads(settings, outputs::isQueued),
                 new VitalsReport(new NeverServedResources(settings)));
         this.calls = new ReplicaCalls(ownerships, replicated, reports, outputs);
@@ -78,6 +78,7 @@ final class ReplicaSteps {
     /** A session begins. */
     void registered(Registered answer, long nowNs) {
         deadlines.registered(answer);
+        reports.consent().registered(answer);
         reports.losses().registered(answer);
         convergeAll(inventory.registered(answer), nowNs);
     }
@@ -97,10 +98,11 @@ final class ReplicaSteps {
             return;
         }
         Callback call = Objects.requireNonNull(replica.call());
-        replica.returned(failure);
-        deadlines.returned(replica, call, failure == null);
-        outcomes.returned(replica, call, failure, nowNs);
-        if (call.kind() == CallbackKind.LEAD && failure == null) {
+        CallResult result = CallResult.of(call, failure);
+        replica.returned(result, failure);
+        deadlines.returned(replica, call, result);
+        outcomes.returned(replica, call, result == CallResult.CANCELLED ? null : failure, nowNs);
+        if (call.kind() == CallbackKind.LEAD && result == CallResult.SUCCEEDED) {
             reports.vitals().neverServed().served(replica.partition().resourceId());
         }
         boolean othersWaited = call.kind() == CallbackKind.LEAD && leadAdmission.ended(replica);

@@ -148,6 +148,7 @@ final class Session {
                 .setEnforcesReleaseTimeout(true)
                 .setReportsStatus(true)
                 .setAgreesToHandOvers(true)
+                .setShutdownTimeoutMs(settings.shutdownTimeoutMs())
                 .setBroker(record())
                 .addAllDiedLeading(diedLeading());
         if (image.nextOffset() > 0) {

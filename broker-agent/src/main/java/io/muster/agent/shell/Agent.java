@@ -343,6 +343,11 @@ public final class Agent implements AutoCloseable {
         return core.failingJobs();
     }
 
+    /** The age of the oldest running guarded action; 0 if there is none. */
+    public double oldestActionSeconds() {
+        return core.oldestActionNs() / 1e9;
+    }
+
     /** See {@link io.muster.Muster#failReplica}. */
     public void failReplica(Partition partition, boolean dataLost, String reason) {
         core.failReplica(partition, dataLost, reason, CLOCK.getAsLong());

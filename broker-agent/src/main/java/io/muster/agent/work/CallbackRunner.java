@@ -1,7 +1,7 @@
 package io.muster.agent.work;
 
 import io.muster.agent.Ownership;
-import io.muster.agent.RetryLater;
+import io.muster.agent.core.CallResult;
 import io.muster.agent.core.Callback;
 import io.muster.agent.core.CallbackKind;
 import io.muster.agent.core.PreparationHandle;
@@ -195,11 +195,7 @@ public final class CallbackRunner implements AutoCloseable {
 
     private void ended(Callback callback, @Nullable Throwable failure, long waitedNs, long ranNs) {
         try {
-            PreparationHandle preparation = callback.preparation();
-            // RetryLater is an answer, not a failure.
-            boolean failed = failure != null
-                    && !(failure instanceof RetryLater)
-                    && (preparation == null || !preparation.isCancelled());
+            boolean failed = CallResult.of(callback, failure) == CallResult.FAILED;
             listener.returned(callback.kind(), waitedNs, ranNs, failed);
             if (FlightRecording.isUsed()) {
                 CallbackEvent.record(

@@ -7,6 +7,7 @@ import io.muster.agent.Ownership;
 import io.muster.log.v1.BrokerState;
 import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.StateKind;
+import io.muster.metadata.image.PartitionState;
 import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.LeadReport;
 import java.util.List;
@@ -87,6 +88,15 @@ class AgentDeadlineTest {
         rig.returnAll();
         rig.queued.add(rig.call());
         assertReportedAfter(30_000, "lead has not returned", true);
+    }
+
+    @Test
+    void aCancelledPrepareThatReturnsIsNoLateSuccess() {
+        rig.active().apply(rig.log.create("orders", StateKind.STATE_NONE, 1, ME, ME));
+        assertReportedAfter(300_000, "prepare has not returned", true);
+        rig.apply(rig.log.change("orders", edit -> edit.replicas(new int[] {2}).leader(PartitionState.NONE)));
+        rig.returnAll();
+        assertThat(rig.heartbeatsDuring(1_000)).isNotEmpty().noneMatch(Heartbeat::getSucceededLate);
     }
 
     @Test

@@ -80,7 +80,8 @@ class AgentHandOverTest {
         ask(7, rig.owned().epoch());
         assertThat(agreedAfter(20_000)).isEmpty();
         rig.returnAll();
-        assertThat(agreedAfter(10)).containsExactly(7L);
+        assertThat(agreedAfter(200)).as("its first job may be about to begin").isEmpty();
+        assertThat(agreedAfter(600)).containsExactly(7L);
     }
 
     @Test
@@ -100,7 +101,8 @@ class AgentHandOverTest {
         assertThat(agreedAfter(10)).isEmpty();
 
         rig.returnAll();
-        assertThat(agreedAfter(10)).containsExactly(7L);
+        assertThat(agreedAfter(200)).as("its first job may be about to begin").isEmpty();
+        assertThat(agreedAfter(600)).containsExactly(7L);
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.OptionalReleases;
 import io.muster.rpc.v1.PartitionRefs;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /** Balancing waits for a guarded action; a required hand-over keeps its deadline. */
@@ -43,6 +44,54 @@ class AgentOptionalMoveTest {
 
     private boolean acknowledgesWithin(long ms) {
         return rig.heartbeatsDuring(ms).stream().anyMatch(heartbeat -> heartbeat.getReleasedCount() > 0);
+    }
+
+    private void drain() {
+        revoke();
+        controllerSays(true);
+        OptionalReleases listed = Objects.requireNonNull(rig.optionalReleases);
+        rig.optionalReleases = listed.toBuilder()
+                .clearPartitions()
+                .addAllDraining(listed.getPartitionsList())
+                .build();
+    }
+
+    @Test
+    void aDrainWaitsForTheActionLimitAndKeepsTheLease() {
+        ownership.hold();
+        rig.passWithLease(30_000);
+        drain();
+        rig.returnAll();
+
+        assertThat(acknowledgesWithin(10_000)).isFalse();
+        assertThat(acknowledgesWithin(2_500)).isTrue();
+        assertThat(rig.core.hasLease()).isTrue();
+    }
+
+    @Test
+    void aDrainDoesNotExtendTheTimeoutOfACallback() {
+        drain();
+        assertThat(acknowledgesWithin(3_100)).isTrue();
+    }
+
+    @Test
+    void aFailureEndsTheWaitOfADrain() {
+        ownership.hold();
+        drain();
+        rig.core.failReplica(ownership.partition(), false, "its job hangs", rig.nowNs);
+        assertThat(acknowledgesWithin(3_100)).isTrue();
+    }
+
+    @Test
+    void theAgeOfAHungActionIsReportedUntilItEnds() {
+        Ownership.Hold hung = ownership.hold();
+        rig.passWithLease(40_000);
+        assertThat(rig.core.oldestActionNs() / 1_000_000).isBetween(39_000L, 40_000L);
+        assertThat(rig.heartbeat().getLongActionAgesMs(0)).isBetween(38_500L, 40_000L);
+
+        hung.close();
+        rig.passWithLease(1_000);
+        assertThat(rig.core.oldestActionNs()).isZero();
     }
 
     @Test

@@ -260,6 +260,7 @@ final class AgentRig implements AgentOutputs, AgentListener {
                         .setReadsCopyReports(controllerReadsCopies)
                         .setRecordsLostReplicas(!controllerIsOlder)
                         .setRetriesFailedLeads(!controllerIsOlder)
+                        .setAcceptsHandOverOffers(!controllerIsOlder)
                         .setControllerEpoch(1)
                         .setHeartbeatIntervalMs(500)
                         .addAllLeaderlessResources(leaderlessResources)

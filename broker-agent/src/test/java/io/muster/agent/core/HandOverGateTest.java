@@ -55,8 +55,37 @@ class HandOverGateTest {
                 public void jobEnded(OwnershipHandle ownership, @Nullable String failure) {}
             });
 
+    private final HandOverGate gate = handle.gate(clock::get, true);
+
     private boolean agrees() {
-        return handle.requestHandOver(clock::get, true);
+        return gate.request(Duration.ofSeconds(10));
+    }
+
+    private void passMs(long ms) {
+        clock.addAndGet(ms * 1_000_000);
+    }
+
+    /** A job ends before the request. */
+    private void runJob() {
+        try (Ownership.Hold job = handle.hold()) {
+            handle.actions().sample(clock.get());
+            handle.actions().sample(clock.addAndGet(5 * SECOND));
+        }
+    }
+
+    /** Each action begins just before the previous one ends. Returns the one that still runs. */
+    private Ownership.Hold overlap(Ownership.Hold first, int count, long eachMs, Runnable check) {
+        Ownership.Hold running = first;
+        for (int i = 0; i < count; i++) {
+            Ownership.Hold next = handle.hold();
+            running.close();
+            running = next;
+            check.run();
+            assertThat(handle.delaysActions()).isFalse();
+            assertThat(agrees()).isFalse();
+            passMs(eachMs);
+        }
+        return running;
     }
 
     /** Returns when the task waits at the gate. */
@@ -68,14 +97,8 @@ class HandOverGateTest {
         return task;
     }
 
-    private FutureTask<String> delayedAction() {
-        return delayed(() -> handle.guard(() -> "ran"));
-    }
-
-    private Ownership.Hold holdOnAnotherThread() throws Exception {
-        FutureTask<Ownership.Hold> task = new FutureTask<>(handle::hold);
-        new Thread(task).start();
-        return task.get();
+    private FutureTask<?> delayedAction() {
+        return delayed(handle::hold);
     }
 
     @Test
@@ -85,9 +108,9 @@ class HandOverGateTest {
         clock.addAndGet(60 * SECOND);
         assertThat(agrees()).isFalse();
 
-        FutureTask<String> next = delayed(() -> {
+        FutureTask<?> next = delayed(() -> {
             job.close();
-            return handle.guard(() -> "ran");
+            return handle.hold();
         });
 
         assertThat(agrees()).isTrue();
@@ -103,91 +126,121 @@ class HandOverGateTest {
         for (int second = 0; second < 100; second++) {
             assertThat(agrees()).isFalse();
             assertThat(handle.delaysActions()).isFalse();
+            assertThat(gate.offers()).isFalse();
             assertThat(handle.guard(() -> "ran")).isEqualTo("ran");
             clock.addAndGet(SECOND);
         }
     }
 
-    @Test
-    void overlappingActionsAreDrained() throws Exception {
+    @ParameterizedTest
+    @ValueSource(longs = {20, 1_500, 10_000})
+    void overlappingActionsWithinTheLimitAreOfferedAndNeverDelayed(long eachMs) {
         Ownership.Hold first = handle.hold();
         assertThat(agrees()).isFalse();
-        Ownership.Hold second = holdOnAnotherThread();
-        first.close();
-        delayedAction();
-        assertThat(agrees()).isFalse();
+        assertThat(gate.offers()).isFalse();
 
-        second.close();
-
-        assertThat(agrees()).isTrue();
-        handle.close();
+        overlap(first, 3, eachMs, () -> {});
+        assertThat(gate.offers()).isTrue();
+        passMs(1);
+        assertThat(gate.offers())
+                .as("the running action is longer than any that has ended")
+                .isFalse();
     }
 
     @Test
-    void aNestedGuardIsNotDelayed() throws Exception {
-        Ownership.Hold first = handle.hold();
+    void overlappingActionsBeyondTheLimitPostponeTheMoveButNotForEver() {
+        Ownership.Hold running = handle.hold();
         assertThat(agrees()).isFalse();
+        running = overlap(running, 20, 11_000, () -> assertThat(gate.offers()).isFalse());
+        running = overlap(running, 3, 3_000, () -> assertThat(gate.offers()).isFalse());
 
-        handle.guard(() -> {
-            first.close();
-            assertThat(handle.delaysActions()).isTrue();
-            return handle.guard(() -> "inner");
+        overlap(running, 2, 3_000, () -> {});
+        assertThat(gate.offers()).isTrue();
+    }
+
+    @Test
+    void anEventLoopThatClosesASlowHoldIsNotDelayed() {
+        Ownership.Hold slow = handle.hold();
+        assertThat(agrees()).isFalse();
+        passMs(2_000);
+        handle.hold().close();
+        slow.close();
+
+        assertThat(handle.delaysActions()).isFalse();
+        assertThat(gate.offers()).isTrue();
+    }
+
+    @Test
+    void aJobBesideRequestsDelaysOnlyItsOwnThread() throws Exception {
+        FutureTask<?> worker = delayed(() -> {
+            handle.guard(() -> {
+                assertThat(agrees()).isFalse();
+                passMs(60_000);
+                handle.guard(() -> "a step");
+                handle.hold().close();
+                return handle.hold();
+            });
+            return handle.guard(() -> "the next job");
         });
 
         assertThat(agrees()).isTrue();
+        assertThat(handle.guard(() -> "served")).isEqualTo("served");
+        handle.close();
+        assertThatThrownBy(worker::get).hasCauseInstanceOf(NotOwnerException.class);
     }
 
     @Test
-    void aDrainThatMeetsALongActionEndsAndBacksOff() throws Exception {
-        Ownership.Hold running = handle.hold();
-        assertThat(agrees()).isFalse();
-        int drains = 0;
-        for (int action = 0; action < 200; action++) { // each takes 3 s, and overlaps the next
-            Ownership.Hold next = holdOnAnotherThread();
-            running.close();
-            running = next;
-            drains += handle.delaysActions() ? 1 : 0;
-            clock.addAndGet(3 * SECOND);
-            assertThat(handle.delaysActions()).isFalse();
-            assertThat(agrees()).isFalse();
-        }
-        assertThat(drains).isBetween(5, 12);
+    void oneJobDoesNotDelayTheRequestsAfterIt() {
+        runJob();
+        handle.hold().close();
+        passMs(10_000);
 
-        running.close();
         assertThat(agrees()).isTrue();
+        assertThat(handle.delaysActions()).isFalse();
+    }
+
+    @Test
+    void aDeclaredJobWaitsEvenIfTheOwnerIsQuiet() throws Exception {
+        assertThat(agrees()).isTrue();
+        FutureTask<Boolean> run = delayed(handle::admitsJob);
+
+        handle.beginPlannedHandOver();
+        handle.beginFinishing();
+        assertThat(run.get()).isFalse();
+        assertThat(handle.guard(() -> "flushed")).isEqualTo("flushed");
     }
 
     @Test
     void withoutARevokeTheSameOwnershipResumes() throws Exception {
+        runJob();
         assertThat(agrees()).isTrue();
-        FutureTask<String> action = delayedAction();
+        FutureTask<String> action = delayed(() -> handle.guard(() -> "ran"));
 
-        clock.addAndGet(SECOND);
-
+        passMs(1_000);
         assertThat(agrees()).as("it rests first").isFalse();
         assertThat(action.get()).isEqualTo("ran");
-        clock.addAndGet(SECOND);
+        runJob();
         assertThat(agrees()).isTrue();
     }
 
     @Test
     void aWithdrawalDoesNotEndAReportedAgreement() {
+        runJob();
         assertThat(agrees()).isTrue();
-        handle.withdrawHandOverRequest();
+        gate.withdraw();
         assertThat(handle.delaysActions()).isTrue();
     }
 
     @Test
-    void beforeReleaseGuardsWhileTheNextJobStaysOut() throws Exception {
+    void beforeReleaseGuardsWhileTheNextJobOnAnotherThreadStaysOut() throws Exception {
         Ownership.Hold job = handle.hold();
         assertThat(agrees()).isFalse();
-        clock.addAndGet(60 * SECOND);
+        passMs(60_000);
         job.close();
-        FutureTask<String> next = delayedAction();
+        FutureTask<?> next = delayedAction();
         assertThat(agrees()).isTrue();
 
         handle.beginFinishing();
-
         assertThatThrownBy(next::get)
                 .as("at once, so that the worker can be joined")
                 .hasCauseInstanceOf(NotOwnerException.class);
@@ -195,76 +248,32 @@ class HandOverGateTest {
     }
 
     @Test
-    void aRefusedWorkerStaysRefused() throws Exception {
-        handle.noteLongAction();
+    void aRefusedWorkerStaysRefused() {
+        runJob();
         assertThat(agrees()).isTrue();
         FutureTask<String> retrying = delayed(() -> {
             assertThatThrownBy(handle::hold).isInstanceOf(NotOwnerException.class);
-            clock.addAndGet(60 * SECOND);
+            passMs(60_000);
             return handle.guard(() -> "ran");
         });
 
         handle.beginFinishing();
-
         assertThatThrownBy(retrying::get).hasCauseInstanceOf(NotOwnerException.class);
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void aDispatchersFurtherHoldIsAwaitedOnlyIfTheOwnershipRunsLongActions(boolean runsLongActions) {
-        if (runsLongActions) {
-            handle.noteLongAction();
-        }
-        Ownership.Hold first = handle.hold();
-        assertThat(agrees()).isFalse();
-        Ownership.Hold second = handle.hold();
-        first.close();
-        handle.hold();
-
-        second.close();
-
-        assertThat(agrees()).isEqualTo(!runsLongActions);
-    }
-
-    @Test
-    void overlappingLongActionsAreNeverDelayed() throws Exception {
-        Ownership.Hold running = handle.hold();
-        assertThat(agrees()).isFalse();
-        for (int action = 0; action < 50; action++) {
-            Ownership.Hold next = holdOnAnotherThread();
-            clock.addAndGet(SECOND);
-            running.close();
-            running = next;
-            assertThat(handle.delaysActions()).isFalse();
-        }
-    }
-
-    @Test
-    void shortActionsContinueDuringBeforeRelease() throws Exception {
-        assertThat(agrees()).isTrue();
-        FutureTask<String> request = delayedAction();
-
-        handle.beginFinishing();
-
-        assertThat(request.get()).isEqualTo("ran");
-    }
-
     @RepeatedTest(20)
-    void noActionRunsAfterTheAgreement() throws Exception {
-        AtomicInteger running = new AtomicInteger();
+    void noActionRunsAfterTheRelease() {
         AtomicInteger done = new AtomicInteger();
-        AtomicBoolean hasAgreed = new AtomicBoolean();
+        AtomicBoolean isReleased = new AtomicBoolean();
         AtomicBoolean ranLate = new AtomicBoolean();
         List<FutureTask<?>> loops = new ArrayList<>();
         for (int i = 0; i < 4; i++) {
             FutureTask<?> loop = new FutureTask<>(() -> {
                 while (true) {
                     handle.guard(() -> {
-                        running.incrementAndGet();
-                        ranLate.compareAndSet(false, hasAgreed.get());
                         Thread.yield();
-                        done.incrementAndGet();
-                        return running.decrementAndGet();
+                        ranLate.compareAndSet(false, isReleased.get());
+                        return done.incrementAndGet();
                     });
                 }
             });
@@ -272,12 +281,13 @@ class HandOverGateTest {
             new Thread(loop).start();
         }
         await().pollInterval(Duration.ofMillis(1)).until(() -> done.get() > 100);
+        await().pollInSameThread().pollInterval(Duration.ofMillis(1)).until(() -> agrees() || gate.offers());
 
-        await().pollInSameThread().pollInterval(Duration.ofMillis(1)).until(this::agrees);
-
-        hasAgreed.set(true);
-        assertThat(running).hasValue(0);
         handle.close();
+        while (!handle.isDrained()) {
+            Thread.onSpinWait();
+        }
+        isReleased.set(true);
         loops.forEach(loop -> assertThatThrownBy(loop::get).hasCauseInstanceOf(NotOwnerException.class));
         assertThat(ranLate).isFalse();
     }

@@ -81,7 +81,7 @@ class AgentTest {
 
     private void start() {
         voters.start("v:1", feed, controller);
-        metrics.bind(agent::status, agent::failingJobs);
+        metrics.bind(agent::status, agent::failingJobs, agent::oldestActionSeconds);
         agent.start();
     }
 

@@ -12,29 +12,32 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
 
 /**
  * The hand-overs that have outlasted their release timeout. A required one of a token-fenced partition is granted immediately. An optional
- * one is cancelled after a further minute, or becomes required if its broker cannot keep the partition. Not thread-safe.
+ * one is cancelled one minute after the action limit, or becomes required if its broker cannot keep the partition. Not thread-safe.
  */
 final class OverdueHandOvers {
     private static final SafeLogger LOG = SafeLogger.of(OverdueHandOvers.class);
     private static final long CANCEL_AFTER_NS = 60_000_000_000L;
     private static final long RETRY_NS = 1_000_000_000L;
 
-    private record Overdue(PartitionState state, long cancelNs) {}
+    private record Overdue(PartitionState state, long sinceNs, long cancelNs) {}
 
     private final DutyCommands commands;
     private final OptionalHandOvers optional;
+    private final LongSupplier releaseTimeoutMs;
     private final Map<Integer, Overdue> bySlot = new TreeMap<>();
 
-    OverdueHandOvers(DutyCommands commands, OptionalHandOvers optional) {
+    OverdueHandOvers(DutyCommands commands, OptionalHandOvers optional, LongSupplier releaseTimeoutMs) {
+        this.releaseTimeoutMs = releaseTimeoutMs;
         this.commands = commands;
         this.optional = optional;
     }
 
     void add(PartitionState state, long nowNs) {
-        bySlot.put(state.slot(), new Overdue(state, nowNs + CANCEL_AFTER_NS));
+        bySlot.put(state.slot(), new Overdue(state, nowNs, nowNs + CANCEL_AFTER_NS));
     }
 
     void clear() {
@@ -58,13 +61,20 @@ final class OverdueHandOvers {
                         .add(state);
             } else if (nowNs - overdue.cancelNs() >= 0) {
                 // A required hand-over stays too: it is optional again if its drain is cancelled.
-                bySlot.put(state.slot(), new Overdue(state, nowNs + RETRY_NS));
-                if (optional.isOptional(state)) {
+                bySlot.put(state.slot(), new Overdue(state, overdue.sinceNs(), nowNs + RETRY_NS));
+                if (optional.isOptional(state)
+                        && isPastActionLimit(state, nowNs - overdue.sinceNs() - CANCEL_AFTER_NS)) {
                     cancel(state, nowNs);
                 }
             }
         }
         tokenFenced.forEach((broker, states) -> grantOverdue(broker, states, nowNs));
+    }
+
+    /** The shutdown timeout is read late, because a new controller learns it only with the broker's session. */
+    private boolean isPastActionLimit(PartitionState state, long overdueNs) {
+        return state.resource().releaseTimeoutMs(releaseTimeoutMs.getAsLong()) + overdueNs / 1_000_000
+                >= optional.shutdownTimeoutMs(state.releasing());
     }
 
     private void cancel(PartitionState state, long nowNs) {

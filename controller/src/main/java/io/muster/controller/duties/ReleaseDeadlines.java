@@ -52,7 +52,7 @@ final class ReleaseDeadlines {
         this.failures = failures;
         this.releases = new Releases(timeoutMs);
         this.optional = optional;
-        this.overdue = new OverdueHandOvers(commands, optional);
+        this.overdue = new OverdueHandOvers(commands, optional, timeoutMs);
         this.pace = pace;
         this.events = events;
     }
@@ -101,6 +101,8 @@ final class ReleaseDeadlines {
         String names = states.get(0).name() + (missed.size() > 1 ? " and " + (missed.size() - 1) + " more" : "");
         if (states.stream().allMatch(optional::isOptional)) {
             LOG.info("Balancing waits beyond the release timeout for broker {} to release {}", broker, names);
+        } else if (states.stream().allMatch(optional::isDraining)) {
+            LOG.info("Broker {} is being drained, and has not released {} within the release timeout", broker, names);
         } else if (committed
                 .broker(broker)
                 .filter(known -> known.state() == BrokerState.STOPPING)

@@ -83,8 +83,8 @@ public final class PartitionExplanation {
                             : "");
         }
         if (brokers.recentFailures().awaitingOwner().contains(state.slot())) {
-            return "A hand-over waits until no guarded action runs on broker " + state.leader()
-                    + ", which serves it meanwhile. " + WaitingMoves.remedy(state, "BROKER");
+            return "A hand-over waits for guarded actions on broker " + state.leader() + ", which serves it meanwhile. "
+                    + WaitingMoves.remedy(state, "BROKER");
         }
         if (Blocker.blocksMoves(image, state)) {
             return "It does not move: " + Blocker.of(image, state).explain(state) + ".";

@@ -23,7 +23,7 @@ public final class WaitingMoves {
     }
 
     static String remedy(PartitionState state, String target) {
-        return "If they never end or always overlap, guard each step of the work instead, or override them with 'muster partitions move "
+        return "If they never end, or overlap and exceed the action limit, guard each step of the work instead, or override them with 'muster partitions move "
                 + state.name() + " --to " + target + "'.";
     }
 }

@@ -60,8 +60,13 @@ public final class FailureTracker {
     }
 
     /** The broker's partitions with a long guarded action; the next sample uses them. Any thread may call this. */
-    public void reportBusy(int broker, List<PartitionRefs> partitions) {
-        busy.report(broker, partitions);
+    public void reportBusy(int broker, List<PartitionRefs> partitions, List<Long> agesMs) {
+        busy.report(broker, partitions, agesMs);
+    }
+
+    /** See {@link Observation#oldestActionMs}. Any thread may call this. */
+    long oldestActionMs(PartitionState partition) {
+        return busy.ageMs(partition);
     }
 
     /** Any thread may call this, after the report is published. */

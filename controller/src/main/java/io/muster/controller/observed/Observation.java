@@ -108,6 +108,11 @@ public final class Observation implements Evidence {
         return detail != null && nowNs - detail.sinceNs() >= SLOW_RELEASE_NS;
     }
 
+    /** The age of the oldest guarded action on the partition's owner; 0 if it is within the cluster's release timeout, or unknown. */
+    public long oldestActionMs(PartitionState partition) {
+        return source.recentFailures().oldestActionMs(partition);
+    }
+
     @Override
     public Owners owners() {
         return source.ownerRequests().at(nowNs);

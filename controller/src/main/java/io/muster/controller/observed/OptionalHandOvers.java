@@ -3,6 +3,7 @@ package io.muster.controller.observed;
 import io.muster.controller.decide.handover.CancelHandOver;
 import io.muster.controller.decide.handover.PlannedHandOvers;
 import io.muster.log.v1.CauseKind;
+import io.muster.log.v1.OwnershipMode;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.ImageDelta;
 import io.muster.metadata.image.MetadataImage;
@@ -17,8 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Tells which hand-overs only serve balance, and therefore wait for guarded actions beyond the release timeout. That follows from the newest image,
- * so a later drain, stop or fence makes a waiting hand-over required. An action runs at such a revoke only if the owner is of an earlier release, or
- * the revoke has arrived after the owner's consent had expired.
+ * so a later drain, stop or fence makes a waiting hand-over required. In a drain, it still waits up to the action limit.
  *
  * <p>The image does not show that an operator has moved a leader or reassigned a partition, or that a leader has failed. This class remembers it for one term. The next
  * controller treats such a hand-over as optional, which costs time but overrides no guard.
@@ -31,6 +31,8 @@ public final class OptionalHandOvers {
 
     /** Brokers of an earlier release that would lose their whole lease by a late release. */
     private final Set<Integer> unableToWait = ConcurrentHashMap.newKeySet();
+
+    private final Map<Integer, Long> shutdownTimeoutsMs = new ConcurrentHashMap<>();
 
     private volatile MetadataImage image = MetadataImage.EMPTY;
 
@@ -67,12 +69,18 @@ public final class OptionalHandOvers {
     }
 
     /** A session of the broker begins. Any thread may call this. */
-    public void registered(int broker, boolean enforcesReleaseTimeout) {
+    public void registered(int broker, boolean enforcesReleaseTimeout, long shutdownTimeoutMs) {
+        shutdownTimeoutsMs.put(broker, shutdownTimeoutMs);
         if (enforcesReleaseTimeout) {
             unableToWait.remove(broker);
         } else {
             unableToWait.add(broker);
         }
+    }
+
+    /** 0 if the broker has not said. */
+    public long shutdownTimeoutMs(int broker) {
+        return shutdownTimeoutsMs.getOrDefault(broker, 0L);
     }
 
     /** The hand-over cannot be cancelled. Does nothing if it has ended. */
@@ -94,16 +102,28 @@ public final class OptionalHandOvers {
         return !unableToWait.contains(broker) && PlannedHandOvers.mayKeepWork(now, broker);
     }
 
-    /** The optional hand-overs of one broker. */
+    /** True if the hand-over is required only because an operation empties its broker, and so waits up to the action limit. */
+    public boolean isDraining(PartitionState state) {
+        return isDraining(image, state);
+    }
+
+    private boolean isDraining(MetadataImage now, PartitionState state) {
+        return now.operations().openOn(state.releasing()).isPresent()
+                && state.resource().ownership() != OwnershipMode.TOKEN_FENCED
+                && isOptional(now, state);
+    }
+
+    /** The hand-overs of one broker that wait beyond the release timeout. */
     public OptionalReleases of(int broker) {
         MetadataImage now = image;
         OptionalReleases.Builder answer = OptionalReleases.newBuilder().setOffset(now.nextOffset());
-        if (now.work(broker).releasingCount() > 0 && mayKeepWork(now, broker)) {
+        if (now.work(broker).releasingCount() > 0) {
+            boolean mayKeepWork = mayKeepWork(now, broker);
             Map<Long, PartitionRefs.Builder> byResource = new TreeMap<>();
             PrimitiveIterator.OfInt slots = now.work(broker).releasing();
             while (slots.hasNext()) {
                 PartitionState state = now.partitionAt(slots.nextInt());
-                if (isOptional(now, state)) {
+                if (mayKeepWork ? isOptional(now, state) : isDraining(now, state)) {
                     byResource
                             .computeIfAbsent(
                                     state.resource().id(),
@@ -111,7 +131,7 @@ public final class OptionalHandOvers {
                             .addPartitions(state.partition());
                 }
             }
-            byResource.values().forEach(answer::addPartitions);
+            byResource.values().forEach(mayKeepWork ? answer::addPartitions : answer::addDraining);
         }
         return answer.build();
     }

@@ -19,8 +19,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The optional hand-overs of one term that wait for their owners' consent, and the planned ones that wait for room. Thread-safe. */
 public final class OwnerRequests {
-    /** An owner delays new actions for a second after it has agreed. The rest of that time is for the commit and the feed. */
+    /** An owner delays its next job for a second after it has agreed. The rest of that time is for the commit and the feed. */
     private static final long AGREEMENT_NS = 400_000_000L;
+    /** An offer delays nothing, and is repeated. */
+    private static final long OFFER_NS = 150_000_000L;
     /** An older request waits for a long action, and reserves nothing any more. */
     private static final long RECENT_NS = 1_000_000_000L;
 
@@ -34,6 +36,7 @@ public final class OwnerRequests {
         private final long askedNs;
         private boolean isAgreed;
         private long agreedNs;
+        private long offerEndNs = Long.MIN_VALUE;
 
         Entry(Request request, boolean isMove, long askedNs) {
             this.isMove = isMove;
@@ -123,7 +126,7 @@ public final class OwnerRequests {
                     : Owners.Consent.EXPIRED;
         }
         if (!entry.isAgreed) {
-            return Owners.Consent.PENDING;
+            return nowNs < entry.offerEndNs ? Owners.Consent.OFFERED : Owners.Consent.PENDING;
         }
         return nowNs - entry.agreedNs <= AGREEMENT_NS ? Owners.Consent.GIVEN : Owners.Consent.EXPIRED;
     }
@@ -154,13 +157,20 @@ public final class OwnerRequests {
     }
 
     /** Records the broker's answers, and returns the open requests among them. */
-    public synchronized List<Request> agreed(int broker, List<Long> ids, long nowNs) {
+    public synchronized List<Request> agreed(int broker, List<Long> ids, List<Long> offeredIds, long nowNs) {
         List<Request> agreed = new ArrayList<>();
         for (long id : ids) {
             Entry entry = requestsOf(broker).get(id);
             if (entry != null && !entry.isAgreed) {
                 entry.isAgreed = true;
                 entry.agreedNs = nowNs;
+                agreed.add(entry.request);
+            }
+        }
+        for (long id : offeredIds) {
+            Entry entry = requestsOf(broker).get(id);
+            if (entry != null && !entry.isAgreed) {
+                entry.offerEndNs = nowNs + OFFER_NS;
                 agreed.add(entry.request);
             }
         }

@@ -77,8 +77,8 @@ public final class MoveBudget {
         return used;
     }
 
-    /** A co-located partition waits with its anchor. */
-    private static boolean awaitsOwner(MetadataImage image, PartitionState state, RecentFailures recentFailures) {
+    /** True if its move only waits for the owner's consent. A co-located partition waits with its anchor. */
+    public static boolean awaitsOwner(MetadataImage image, PartitionState state, RecentFailures recentFailures) {
         if (state.isHandingOver() || recentFailures.awaitingOwner().isEmpty()) {
             return false;
         }

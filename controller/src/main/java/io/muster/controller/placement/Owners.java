@@ -17,7 +17,9 @@ public interface Owners {
         NOT_ASKED,
         /** The owner was asked, and has not agreed yet. */
         PENDING,
-        /** No guarded action runs, and new ones are delayed. */
+        /** The release would wait for guarded actions that keep ending within the action limit. */
+        OFFERED,
+        /** The owner is quiet, or between two jobs. */
         GIVEN,
         /** The owner has agreed, but may have resumed its work since. */
         EXPIRED

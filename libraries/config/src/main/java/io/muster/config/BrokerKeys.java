@@ -168,7 +168,7 @@ public final class BrokerKeys {
             Role.ALL,
             "The maximum time that a node spends handing over its partitions at shutdown. It keeps its lease meanwhile, so "
                     + "set this above your longest guarded action. If the application is still working after this timeout, the "
-                    + "node waits for its lease to expire.");
+                    + "node waits for its lease to expire. A drain, maintenance and a leave also wait at least this long for guarded actions.");
 
     public static final ConfigKey<Boolean> LEAVE_ON_SHUTDOWN = withDefault(
             "broker.leave.on.shutdown",

@@ -246,6 +246,10 @@ public final class PartitionsCommand extends GroupCommand {
                             ? "No leader: " + PartitionPrinter.phase(reply.getPartition()) + "."
                             : reply.getLeaderReason());
             out.println(reply.getMovement());
+            if (reply.getOldestActionMs() > 0) {
+                out.println("Its oldest guarded action has been running for " + reply.getOldestActionMs() / 1000
+                        + " s. If it hangs, 'muster partitions move' starts the partition on another broker.");
+            }
             out.println();
             new Table<BrokerAnswer>()
                     .number("BROKER", BrokerAnswer::getId)

@@ -11,6 +11,7 @@ import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.rpc.v1.BrokerPace;
 import java.util.BitSet;
+import java.util.PrimitiveIterator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * single moves do not pass here. Not thread-safe; lives for one decision.
  */
 public final class PlannedHandOvers {
+    /** A resource may have one slow hand-over of an offered partition for each so many partitions. */
+    private static final int PARTITIONS_PER_SLOW_HAND_OVER = 16;
+
     private final MetadataImage image;
     private final BrokerIndex brokers;
     private final Neighbours neighbours;
@@ -28,6 +32,8 @@ public final class PlannedHandOvers {
     private final BitSet asked = new BitSet();
     /** By broker index, the partitions that it is about to lead and does not serve yet. Null until it is needed. */
     private int @Nullable [] incoming;
+
+    private boolean hasAcceptedOffer;
 
     PlannedHandOvers(MetadataImage image, BrokerIndex brokers, Neighbours neighbours, Evidence evidence) {
         this.neighbours = neighbours;
@@ -42,7 +48,13 @@ public final class PlannedHandOvers {
         Owners.Consent consent = isOptional(state) ? owners.consent(state) : Owners.Consent.NOT_NEEDED;
         return switch (consent) {
             case NOT_NEEDED -> takeRoom(state, target);
-            case GIVEN -> !brokers.recentFailures().awaitingOwner().contains(state.slot()) || takeRoom(state, target);
+            case GIVEN -> hasReservedRoom(state) || takeRoom(state, target);
+            case OFFERED -> {
+                boolean accepts = hasTurn(state) && (hasReservedRoom(state) || takeRoom(state, target));
+                hasAcceptedOffer |= accepts;
+                asked.set(state.slot(), !accepts);
+                yield accepts;
+            }
             case NOT_ASKED -> {
                 if (!awaitsAnchor(state) && takeRoom(state, target)) {
                     owners.ask(state, target);
@@ -56,6 +68,28 @@ public final class PlannedHandOvers {
             }
             case EXPIRED -> false;
         };
+    }
+
+    private boolean hasReservedRoom(PartitionState state) {
+        return !brokers.recentFailures().awaitingOwner().contains(state.slot());
+    }
+
+    /**
+     * Partitions with running actions move one at a time. Two whose actions call each other would otherwise both be unserved, and wait for each
+     * other until the calls time out. A slow hand-over delays only its own resource.
+     */
+    private boolean hasTurn(PartitionState offered) {
+        int slowLeft = Math.max(1, offered.resource().planned() / PARTITIONS_PER_SLOW_HAND_OVER);
+        for (int b = 0; b < brokers.size() && !hasAcceptedOffer; b++) {
+            for (PrimitiveIterator.OfInt slots = image.work(brokers.id(b)).releasing(); slots.hasNext(); ) {
+                PartitionState other = image.partitionAt(slots.nextInt());
+                if (!isWaiting(other)
+                        || (other.resource().id() == offered.resource().id() && --slowLeft == 0)) {
+                    return false;
+                }
+            }
+        }
+        return !hasAcceptedOffer;
     }
 
     /** True if this decision has found that the partition still waits for its owner's consent. */

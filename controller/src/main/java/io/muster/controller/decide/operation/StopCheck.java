@@ -8,6 +8,7 @@ import io.muster.controller.decide.Voters;
 import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.BrokerUse;
 import io.muster.controller.placement.Evidence;
+import io.muster.controller.placement.MoveBudget;
 import io.muster.error.MusterException;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
@@ -33,6 +34,7 @@ public final class StopCheck {
     /** Reasons that are told one by one. */
     private static final int TOLD = 100;
 
+    private final MetadataImage image;
     private final BrokerIndex brokers;
     private final Evidence evidence;
     private final Set<Integer> stopping;
@@ -41,7 +43,8 @@ public final class StopCheck {
     private int count;
 
     /**
-     * For nodes that are stopped now. A partition that is moving from or to one of them is an objection too.
+     * For nodes that are stopped now. A partition that is moving from or to one of them is an objection too, unless the move only
+     * waits for the consent of its owner.
      *
      * @throws MusterException NOT_FOUND for a node that is not known
      */
@@ -61,6 +64,7 @@ public final class StopCheck {
             Collection<Integer> nodes,
             DecisionContext context,
             boolean waitsForMoves) {
+        this.image = image;
         this.evidence = context.evidence();
         this.brokers = context.brokers(image);
         this.stopping = new TreeSet<>(nodes);
@@ -113,7 +117,8 @@ public final class StopCheck {
 
     private void check(PartitionState state) {
         String name = state.name();
-        if (waitsForMoves && (state.isHandingOver() || state.isMoving())) {
+        boolean isMoving = state.isMoving() && !MoveBudget.awaitsOwner(image, state, evidence.recentFailures());
+        if (waitsForMoves && (state.isHandingOver() || isMoving)) {
             object(name + " is moving to another broker; retry shortly");
             return;
         }

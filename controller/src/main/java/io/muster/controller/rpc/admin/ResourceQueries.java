@@ -106,8 +106,10 @@ final class ResourceQueries {
             PartitionState state = KnownResources.partition(image, request.getResource(), request.getPartition());
             Observation observation = controller.observe(image);
             PartitionExplanation explanation = new PartitionExplanation(image, state, controller.context(observation));
-            ExplainPartitionReply.Builder explained =
-                    explanation.reply().setPartition(View.partition(observation, state));
+            ExplainPartitionReply.Builder explained = explanation
+                    .reply()
+                    .setOldestActionMs(observation.oldestActionMs(state))
+                    .setPartition(View.partition(observation, state));
             if (request.hasBroker()) {
                 KnownBrokers.named(image, request.getBroker());
             }

@@ -41,7 +41,8 @@ final class ReplicaCount {
             notServed.add(name(partition));
         }
         leadsAny |= partition.getLeader() == broker;
-        isAddingAny |= partition.getAddingList().contains(broker);
+        isAddingAny |= partition.getAddingList().contains(broker)
+                && !partition.getReadyList().contains(broker);
         boolean isMoving = partition.getAddingList().contains(broker)
                 || partition.getRemovingList().contains(broker);
         if (isMoving || !partition.getReplicasList().contains(broker) || isUnhandled(partition)) {

@@ -28,6 +28,8 @@ final class HarmOracle {
     /** The clocks of the nodes drift. */
     private static final long MARGIN_NS = 200_000_000;
 
+    private static final long REVOKE_NS = 1_000_000_000;
+
     private final SimCluster cluster;
     /** By slot, when the subject's leadership was revoked. */
     private final Map<Integer, Long> revokedNs = new HashMap<>();
@@ -99,19 +101,37 @@ final class HarmOracle {
             revokedNs.put(led.slot(), cluster.queue().nowNs());
         } else {
             require(!runs(led, owner, CallbackKind.LEAD), "a healthy lead on broker " + owner + " is abandoned", led);
-            require(!isActing(led, owner), "an optional move stops the service during a guarded action", led);
+            require(
+                    !runsUnpredictableAction(led, owner),
+                    "an optional move stops the service during a guarded action",
+                    led);
         }
+    }
+
+    /** Balancing may revoke while actions keep ending within the limit, and an action may begin while the revoke is on its way. */
+    private boolean runsUnpredictableAction(PartitionState led, int owner) {
+        CallJournal.Entry calls = calls(led, owner);
+        return calls != null
+                && calls.oldestActionNs(cluster.queue().nowNs())
+                        > Math.min(calls.longestActionNs(), actionLimitNs(led)) + REVOKE_NS;
+    }
+
+    private long releaseNs(PartitionState state) {
+        return 1_000_000
+                * state.resource().releaseTimeoutMs(cluster.settings().common().get(BrokerKeys.RELEASE_TIMEOUT_MS));
+    }
+
+    private long actionLimitNs(PartitionState state) {
+        return Math.max(
+                releaseNs(state), 1_000_000 * cluster.settings().common().get(BrokerKeys.SHUTDOWN_TIMEOUT_MS));
     }
 
     private void checkOverlap(PartitionState granted) {
         long nowNs = cluster.queue().nowNs();
-        long releaseNs = 1_000_000
-                * granted.resource()
-                        .releaseTimeoutMs(cluster.settings().common().get(BrokerKeys.RELEASE_TIMEOUT_MS));
-        long boundNs = revokedNs.getOrDefault(granted.slot(), nowNs) + releaseNs;
-        if (granted.resource().ownership() != OwnershipMode.TOKEN_FENCED && stopEndNs > 0) {
-            boundNs = stopEndNs;
-        }
+        long revokeNs = revokedNs.getOrDefault(granted.slot(), nowNs);
+        long boundNs = granted.resource().ownership() == OwnershipMode.TOKEN_FENCED
+                ? revokeNs + releaseNs(granted)
+                : stopEndNs > 0 ? stopEndNs : revokeNs + actionLimitNs(granted);
         boolean overlaps = revokedNs.containsKey(granted.slot()) && isActing(granted, subject);
         require(
                 !overlaps || nowNs >= boundNs - MARGIN_NS,

@@ -6,6 +6,8 @@ import io.muster.config.BrokerKeys;
 import io.muster.controller.decide.operation.StartOperation;
 import io.muster.log.v1.OperationKind;
 import io.muster.metadata.image.PartitionSets;
+import io.muster.metadata.record.Feature;
+import io.muster.rpc.v1.ChangeOptions;
 import io.muster.rpc.v1.StartOperationRequest;
 import io.muster.testkit.sim.node.SimCluster;
 import java.util.List;
@@ -13,37 +15,52 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 
-/** In a converged cluster with a slow, healthy application, one broker restarts or is drained, and the {@link HarmOracle} watches. */
+/** In a converged cluster with a slow, healthy application, one broker restarts or is emptied, and the {@link HarmOracle} watches. */
 record HarmTrial(SimCluster cluster, Operator operator, SplittableRandom random) {
     /** Jobs have begun on all brokers after this time. */
     private static final long WARM_UP_NS = 5 * SECOND;
 
+    enum Event {
+        RESTART,
+        DRAIN,
+        MAINTENANCE,
+        LEAVE
+    }
+
     void run() {
         List<Integer> brokers = List.copyOf(cluster.liveBrokers());
         int subject = brokers.get(random.nextInt(brokers.size()));
-        run(subject, random.nextBoolean());
+        Event event = Event.values()[random.nextInt(Event.values().length)];
+        boolean mayLeave = !cluster.shape().isVoter(subject)
+                && Feature.OWN_LEAVE.isIn(cluster.invariants().image().formatLevel());
+        run(subject, event == Event.LEAVE && !mayLeave ? Event.DRAIN : event);
     }
 
-    void run(int subject, boolean restarts) {
+    void run(int subject, Event event) {
         HarmOracle oracle = new HarmOracle(cluster);
-        cluster.trace(() -> "slow work, while broker " + subject + (restarts ? " restarts" : " is drained"));
+        cluster.trace(() -> "slow work, during a " + event + " of broker " + subject);
         cluster.slowCalls().turn(true);
         cluster.runFor(WARM_UP_NS);
-        if (restarts) {
-            long timeoutNs = random.nextLong(4, 30) * SECOND;
-            oracle.stops(subject, timeoutNs);
-            Objects.requireNonNull(cluster.node(subject).broker()).stop(timeoutNs);
-            await(() -> !cluster.node(subject).runs());
-            cluster.start(subject);
-        } else {
-            oracle.drains(subject);
-            var unused = Objects.requireNonNull(cluster.controller())
-                    .unit()
-                    .submit(new StartOperation(StartOperationRequest.newBuilder()
-                            .setKind(OperationKind.DRAIN)
-                            .addBrokers(subject)
-                            .build()));
-            await(this::isDrained);
+        oracle.drains(subject);
+        StartOperationRequest.Builder request =
+                StartOperationRequest.newBuilder().addBrokers(subject);
+        switch (event) {
+            case RESTART -> restart(subject, oracle);
+            case DRAIN -> operate(request.setKind(OperationKind.DRAIN), this::isDrained);
+            case MAINTENANCE ->
+                operate(
+                        request.setKind(OperationKind.MAINTENANCE).setDurationMs(random.nextLong(5_000, 30_000)),
+                        this::isDrained);
+            case LEAVE -> {
+                operator.leaving().ignore(subject);
+
+                request.setAsFarAsPossible(true)
+                        .setOptions(ChangeOptions.newBuilder().setByBroker(true));
+                operate(
+                        request.setKind(OperationKind.DECOMMISSION),
+                        () -> cluster.invariants().image().hasNothing(subject));
+                restart(subject, oracle);
+            }
         }
         if (isDrained()) {
             operator.uncordonAll();
@@ -53,6 +70,19 @@ record HarmTrial(SimCluster cluster, Operator operator, SplittableRandom random)
         }
         oracle.end();
         cluster.slowCalls().turn(false);
+    }
+
+    private void operate(StartOperationRequest.Builder request, BooleanSupplier isDone) {
+        var unused = Objects.requireNonNull(cluster.controller()).unit().submit(new StartOperation(request.build()));
+        await(isDone);
+    }
+
+    private void restart(int subject, HarmOracle oracle) {
+        long timeoutNs = random.nextLong(4, 30) * SECOND;
+        oracle.stops(subject, timeoutNs);
+        Objects.requireNonNull(cluster.node(subject).broker()).stop(timeoutNs);
+        await(() -> !cluster.node(subject).runs());
+        cluster.start(subject);
     }
 
     private boolean isAtRest() {

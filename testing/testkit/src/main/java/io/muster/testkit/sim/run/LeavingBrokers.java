@@ -9,6 +9,8 @@ import io.muster.rpc.v1.OperationReply;
 import io.muster.rpc.v1.StartOperationRequest;
 import io.muster.testkit.sim.node.SimBroker;
 import io.muster.testkit.sim.node.SimCluster;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +23,7 @@ final class LeavingBrokers {
     private final SimCluster cluster;
     private final SplittableRandom random;
     private final OperatorRequests requests;
+    private final Set<Integer> ignored = new HashSet<>();
 
     LeavingBrokers(SimCluster cluster, SplittableRandom random, OperatorRequests requests) {
         this.cluster = cluster;
@@ -43,9 +46,16 @@ final class LeavingBrokers {
                 new StartOperation(request), request.getOptions(), OperationReply.class, OperationReply::getOffset);
     }
 
+    /** The caller stops this broker when it leaves. */
+    void ignore(int id) {
+        ignored.add(id);
+    }
+
     private void onApplied(Applied applied) {
         for (OperationRecord operation : applied.after().operations().open()) {
-            if (OwnDrain.isLeave(operation) && operation.getOperationId() == applied.offset()) {
+            if (OwnDrain.isLeave(operation)
+                    && operation.getOperationId() == applied.offset()
+                    && !ignored.remove(operation.getBrokers(0))) {
                 stopOnceEmpty(operation.getBrokers(0), random.nextInt(POLLS_MAX));
             }
         }

@@ -120,6 +120,10 @@ final class Operator {
         });
     }
 
+    LeavingBrokers leaving() {
+        return leaving;
+    }
+
     /** True while {@link #stop} still reverts changes. */
     boolean isReverting() {
         return cluster.queue().nowNs() < revertsUntilNs;

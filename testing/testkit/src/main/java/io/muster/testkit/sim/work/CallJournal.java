@@ -6,7 +6,9 @@ import io.muster.agent.RetryLater;
 import io.muster.agent.core.Callback;
 import io.muster.agent.core.CallbackKind;
 import io.muster.metadata.image.MetadataImage;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +23,10 @@ public final class CallJournal {
         private boolean hasBegunPrepare;
         private boolean wasPrepared;
         private @Nullable Callback failed;
-        private int actions;
+        /** When the running guarded actions began, oldest first. */
+        private final List<Long> actionsNs = new ArrayList<>();
+
+        private long longestActionNs;
         private long changes;
 
         /** The call that has not returned yet. */
@@ -51,7 +56,17 @@ public final class CallJournal {
 
         /** True while a guarded action runs. */
         public boolean isActing() {
-            return actions > 0;
+            return !actionsNs.isEmpty();
+        }
+
+        /** The age of the oldest running action; 0 if there is none. */
+        public long oldestActionNs(long nowNs) {
+            return isActing() ? nowNs - actionsNs.get(0) : 0;
+        }
+
+        /** The duration of the longest action that has ended. */
+        public long longestActionNs() {
+            return longestActionNs;
         }
 
         /** Rises when a failed replica is removed, and with every call that succeeds, except those that only notify the application. */
@@ -127,11 +142,13 @@ public final class CallJournal {
         of(partition).prepared = false;
     }
 
-    void actionBegan(Partition partition) {
-        of(partition).actions++;
+    void actionBegan(Partition partition, long nowNs) {
+        of(partition).actionsNs.add(nowNs);
     }
 
-    void actionEnded(Partition partition) {
-        of(partition).actions--;
+    void actionEnded(Partition partition, long beganNs, long nowNs) {
+        Entry entry = of(partition);
+        entry.actionsNs.remove((Long) beganNs);
+        entry.longestActionNs = Math.max(entry.longestActionNs, nowNs - beganNs);
     }
 }

@@ -13,7 +13,9 @@ final class GuardedActions {
     private final CallFaults faults;
     private final SlowCalls slow;
     private final CallJournal journal;
-    private final Set<Ownership> withJobs = new HashSet<>();
+    private final Set<Worker> workers = new HashSet<>();
+
+    private record Worker(Ownership ownership, int number, long jobNs) {}
 
     GuardedActions(WorkHost host, CallFaults faults, SlowCalls slow, CallJournal journal) {
         this.host = host;
@@ -29,47 +31,58 @@ final class GuardedActions {
 
     void run(Ownership ownership, long ns) {
         Ownership.Hold hold = begin(ownership);
-        host.process().after(ns, () -> end(ownership, hold, () -> {}));
+        host.process().after(ns, () -> end(hold, () -> {}));
     }
 
-    /** Starts the loop of back-to-back jobs, if the partition has one and it is not running. */
+    /** Starts the loops of back-to-back jobs that the partition has, unless they are running. */
     void runJobs(Ownership ownership) {
         long jobNs = slow.jobNs(ownership.partition());
-        if (jobNs > 0 && journal.of(ownership.partition()).led() == ownership && withJobs.add(ownership)) {
-            nextJob(ownership, jobNs);
+        int count = jobNs > 0 && journal.of(ownership.partition()).led() == ownership
+                ? slow.workers(ownership.partition())
+                : 0;
+        for (int number = 0; number < count; number++) {
+            Worker worker = new Worker(ownership, number, jobNs);
+            if (workers.add(worker)) {
+                host.process().after(jobNs * number / count, () -> nextJob(worker));
+            }
         }
     }
 
-    private void nextJob(Ownership ownership, long jobNs) {
+    private void nextJob(Worker worker) {
+        Ownership ownership = worker.ownership();
         if (slow.isOn()
                 && mayBegin(ownership)
                 && !(ownership instanceof OwnershipHandle handle && handle.isInPlannedHandOver())) {
-            continueJob(ownership, begin(ownership), jobNs, jobNs);
+            continueJob(worker, begin(ownership), worker.jobNs());
         } else {
-            withJobs.remove(ownership);
+            workers.remove(worker);
         }
     }
 
-    private void continueJob(Ownership ownership, Ownership.Hold hold, long jobNs, long leftNs) {
+    private void continueJob(Worker worker, Ownership.Hold hold, long leftNs) {
         if (leftNs > 0 && slow.isOn()) {
-            host.process().after(Math.min(leftNs, SECOND), () -> continueJob(ownership, hold, jobNs, leftNs - SECOND));
+            host.process().after(Math.min(leftNs, SECOND), () -> continueJob(worker, hold, leftNs - SECOND));
         } else {
-            end(ownership, hold, () -> nextJob(ownership, jobNs));
+            end(hold, () -> nextJob(worker));
         }
     }
 
     private Ownership.Hold begin(Ownership ownership) {
         Ownership.Hold hold = ownership.hold();
-        journal.actionBegan(ownership.partition());
-        return hold;
+        long beganNs = host.process().nowNs();
+        journal.actionBegan(ownership.partition(), beganNs);
+        return () -> {
+            journal.actionEnded(ownership.partition(), beganNs, host.process().nowNs());
+            hold.close();
+        };
     }
 
     /** {@code next} runs before the agent can react. */
-    private void end(Ownership ownership, Ownership.Hold hold, Runnable next) {
+    private void end(Ownership.Hold hold, Runnable next) {
         if (faults.blocks(host.brokerId(), CallFaults.Blocked.GUARDED_ACTION)) {
-            host.process().after(BrokerWork.BLOCKED_POLL_NS, () -> end(ownership, hold, next));
+            host.process().after(BrokerWork.BLOCKED_POLL_NS, () -> end(hold, next));
         } else {
-            journal.actionEnded(ownership.partition());
+
             host.input(() -> {
                 hold.close();
                 next.run();

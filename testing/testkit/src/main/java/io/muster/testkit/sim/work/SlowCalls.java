@@ -74,6 +74,11 @@ public final class SlowCalls {
         return isOn && random.nextInt(4) == 0 ? 500 * MS + draw(random, LONGEST_JOB_NS) : 0;
     }
 
+    /** The workers that run those jobs, evenly staggered. */
+    int workers(Partition partition) {
+        return Math.max(1, random(partition, -2).nextInt(-1, 5));
+    }
+
     private SplittableRandom random(Partition partition, long salt) {
         return new SplittableRandom(
                 ((seed * 31 + partition.resourceId()) * 8191 + partition.number()) * 524_287 + salt);

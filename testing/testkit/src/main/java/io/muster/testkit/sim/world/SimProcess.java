@@ -38,6 +38,11 @@ public final class SimProcess {
         return node;
     }
 
+    /** The true time of the simulation. */
+    public long nowNs() {
+        return queue.nowNs();
+    }
+
     public boolean isDead() {
         return dead;
     }

@@ -12,19 +12,20 @@ import io.muster.testkit.invariant.InvariantBroken;
 import io.muster.testkit.sim.node.ClusterShape;
 import io.muster.testkit.sim.node.PlantedBugs;
 import io.muster.testkit.sim.node.SimCluster;
+import io.muster.testkit.sim.run.HarmTrial.Event;
 import io.muster.testkit.sim.work.SimFeature;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The oracle of invariant 26 accepts today's rules, and rejects each rule of 0.2.0 that they replace. */
 class HarmSimulationTest {
     private static final int SUBJECT = 4;
 
-    private static SimCluster trial(PlantedBugs bugs, boolean restarts) {
+    private static SimCluster trial(PlantedBugs bugs, Event event) {
         // Seed 11 has the default timeouts.
         SimCluster cluster = new SimCluster(
                 new ClusterShape(11, 3, 4, false, 500, 300_000), Set.of(SimFeature.SLOW_CALLS), bugs, null, null);
@@ -32,12 +33,12 @@ class HarmSimulationTest {
         Operator operator = new Operator(cluster, new SplittableRandom(1));
         operator.resources().create(new SimSetup.Work("work", 80, 2, StateKind.STATE_NONE, OwnershipMode.LEASED));
         cluster.runFor(10 * SECOND);
-        new HarmTrial(cluster, operator, new SplittableRandom(1)).run(SUBJECT, restarts);
+        new HarmTrial(cluster, operator, new SplittableRandom(1)).run(SUBJECT, event);
         return cluster;
     }
 
-    private static void assertHarm(PlantedBugs bugs, boolean restarts, String harm) {
-        assertThatThrownBy(() -> trial(bugs, restarts))
+    private static void assertHarm(PlantedBugs bugs, Event event, String harm) {
+        assertThatThrownBy(() -> trial(bugs, event))
                 .isInstanceOf(InvariantBroken.class)
                 .hasMessageContainingAll("26", harm);
     }
@@ -52,29 +53,30 @@ class HarmSimulationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void slowWorkIsNotHarmed(boolean restarts) {
-        assertThat(trial(PlantedBugs.NONE, restarts).invariants().checks().get(26))
-                .isGreaterThan(100);
+    @EnumSource
+    void slowWorkIsNotHarmed(Event event) {
+        assertThat(trial(PlantedBugs.NONE, event).invariants().checks().get(26)).isGreaterThan(100);
     }
 
     @Test
     void aDeadlineOfTwentySecondsForLead() {
         assertHarm(
-                withSettings(declared -> declared.with(BrokerKeys.LEAD_TIMEOUT_MS, 20_000L)), true, "counts as failed");
+                withSettings(declared -> declared.with(BrokerKeys.LEAD_TIMEOUT_MS, 20_000L)),
+                Event.RESTART,
+                "counts as failed");
     }
 
     @Test
     void aRedirectOfASilentCopyAfterTenSeconds() {
         assertHarm(
                 withSettings(declared -> declared.with(BrokerKeys.PREPARE_TIMEOUT_MS, 10_000L)),
-                false,
+                Event.DRAIN,
                 "a healthy prepare");
     }
 
     @Test
     void aRevokeWithoutAsking() {
-        assertHarm(LongJobSimulationTest.EARLIER_BROKERS, true, "stops the service during a guarded action");
+        assertHarm(LongJobSimulationTest.EARLIER_BROKERS, Event.RESTART, "stops the service during a guarded action");
     }
 
     @Test
@@ -85,6 +87,15 @@ class HarmSimulationTest {
                 return false;
             }
         };
-        assertHarm(impatient, true, "overlaps its successor");
+        assertHarm(impatient, Event.RESTART, "overlaps its successor");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"DRAIN", "MAINTENANCE", "LEAVE"})
+    void anOperationThatReleasesAtTheReleaseTimeout(Event event) {
+        assertHarm(
+                withSettings(declared -> declared.with(BrokerKeys.SHUTDOWN_TIMEOUT_MS, 0L)),
+                event,
+                "overlaps its successor");
     }
 }

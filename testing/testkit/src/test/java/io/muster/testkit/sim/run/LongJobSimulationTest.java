@@ -4,7 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.muster.agent.Ownership;
+import io.muster.config.BrokerKeys;
+import io.muster.config.Settings;
+import io.muster.controller.decide.DecisionContext;
+import io.muster.controller.decide.Voters;
 import io.muster.controller.decide.handover.ReassignPartition;
+import io.muster.controller.decide.operation.StopCheck;
 import io.muster.controller.decide.resource.CreateResource;
 import io.muster.controller.placement.MoveBudget;
 import io.muster.log.v1.FailurePolicy;
@@ -78,7 +83,9 @@ class LongJobSimulationTest {
         public SessionUp up(SessionUp message) {
             return message.hasRegister()
                     ? SessionUp.newBuilder()
-                            .setRegister(message.getRegister().toBuilder().clearAgreesToHandOvers())
+                            .setRegister(message.getRegister().toBuilder()
+                                    .clearAgreesToHandOvers()
+                                    .clearShutdownTimeoutMs())
                             .build()
                     : message;
         }
@@ -98,6 +105,18 @@ class LongJobSimulationTest {
         assertThat(process(cluster).core().ownerships()).isEqualTo(owned);
         SimVoter controller = Objects.requireNonNull(cluster.controller());
         assertThat(controller.status().getWaitingMoves()).contains("muster partitions move jobs/");
+        DecisionContext context = controller.unit().context(controller.unit().observe(controller.image()));
+        // The old broker has the only copy of a durable partition that stays.
+        for (int id : state == StateKind.STATE_NONE ? List.of(OLD, NEW) : List.of(NEW)) {
+            assertThat(new StopCheck(controller.image(), Voters.NONE, List.of(id), context).reasons())
+                    .isEmpty();
+        }
+        assertThat(controller
+                        .image()
+                        .partitionsOn(OLD)
+                        .map(controller.unit().observe(controller.image())::oldestActionMs))
+                .hasSize(JOBS)
+                .allMatch(ms -> ms > 120_000);
         int moving = controller.status().getMovesAwaitingOwner();
         assertThat(MoveBudget.used(controller.image(), cluster.recentFailures()))
                 .isZero();
@@ -141,6 +160,39 @@ class LongJobSimulationTest {
         cluster.start(NEW);
 
         assertAllServedByOld(cluster, 20);
+    }
+
+    /** Keeps two or three actions running, until the ownership is revoked. */
+    private static void overlapActions(SimCluster cluster, Ownership ownership, long actionNs) {
+        if (ownership.isValid()) {
+            cluster.queue().after(actionNs, ownership.hold()::close);
+            cluster.queue().after(actionNs * 2 / 5, () -> overlapActions(cluster, ownership, actionNs));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"200,10000", "4000,10000", "100000,120000"})
+    void overlappingActionsWithinTheLimitMoveOnePartitionAtATime(long actionMs, long shutdownTimeoutMs) {
+        SimCluster cluster = withOneBroker(OwnershipMode.LEASED, new PlantedBugs() {
+            @Override
+            public Settings agentSettings(Settings declared) {
+                return declared.with(BrokerKeys.SHUTDOWN_TIMEOUT_MS, shutdownTimeoutMs);
+            }
+        });
+        List<Ownership> owned = process(cluster).core().ownerships();
+        owned.forEach(ownership -> overlapActions(cluster, ownership, actionMs * MS));
+        cluster.invariants()
+                .observe(applied ->
+                        assertThat(applied.after().work(OLD).releasingCount()).isLessThan(2));
+
+        cluster.start(NEW);
+        cluster.runFor(30 * SECOND + JOBS * actionMs * MS);
+
+        assertThat(cluster.invariants().image().work(NEW).leaders()).isGreaterThan(1);
+        assertThat(cluster.invariants().notConverged(cluster.liveBrokers())).isEmpty();
+        assertThat(process(cluster).core().ownerships())
+                .as("no move was cancelled")
+                .isSubsetOf(owned);
     }
 
     @Test
