@@ -35,7 +35,7 @@ final class LogBinding {
                     ErrorCode.FAILED_PRECONDITION,
                     "The data of this broker belongs to metadata log " + logId.getAsLong()
                             + ", and the controller has log " + controllersLogId
-                            + ". Restore the voters from a backup, or empty the data directory to join the new cluster.");
+                            + ". Restore the voters from a backup, or move the data directory aside to join the new cluster.");
         }
         registeredLogId = OptionalLong.of(controllersLogId);
         memory.joined(controllersLogId, hasDurableReplica);

@@ -75,7 +75,7 @@ final class NextGeneration {
                     + ", so generation " + known
                     + " may not be the newest one. If this cluster was restored or recovered since, and had"
                     + " generation " + next
-                    + " or higher, epochs would go back. In that case do not start this node; repeat this command (a restore needs an empty log.dir) with"
+                    + " or higher, epochs would go back. In that case do not start this node; repeat this command (for a restore, move log.dir aside first) with"
                     + " '--after-generation N'. N is the highest number in the file 'generation' of any node's log.dir, or the highest"
                     + " epoch in your storage divided by 2^32.");
             err.flush();

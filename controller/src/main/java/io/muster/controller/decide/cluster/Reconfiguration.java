@@ -78,7 +78,7 @@ public final class Reconfiguration {
             throw new MusterException(
                     ErrorCode.FAILED_PRECONDITION,
                     "Node " + request.getAdd()
-                            + " has the metadata log of another cluster. Start it with an empty log.dir.");
+                            + " has the metadata log of another cluster. Stop it, move its log.dir aside, and start it again.");
         }
         try {
             plan = VoterPlan.of(request, clusterId, current, statuses, elapsedMs, newcomer);

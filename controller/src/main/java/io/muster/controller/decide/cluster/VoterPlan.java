@@ -135,7 +135,7 @@ public record VoterPlan(List<VoterSeat> next, String sentence) {
             if (!same.get().endpoint().equals(answer.getQuorumEndpoint())) {
                 throw refusal("Node " + node + " is already a voter, and the others know its quorum.listener as "
                         + same.get().endpoint()
-                        + ", which cannot change. Remove it, and add it with an empty log.dir.");
+                        + ", which cannot change. Remove it, move its log.dir aside, and add it again.");
             }
             return same.get();
         }
@@ -143,9 +143,9 @@ public record VoterPlan(List<VoterSeat> next, String sentence) {
             throw refusal("Node " + node
                     + (answer.hasStoredLogId()
                             ? " has not found this quorum, or still has the directory of a former voter. Its log says which. Check that it "
-                                    + "can reach the voters and that its log.dir was empty, and retry."
+                                    + "can reach the voters and that its former log.dir was moved aside, and retry."
                             : " is configured as an initial voter. Remove controller.quorum.voters from its"
-                                    + " config, and start it with an empty log.dir."));
+                                    + " config, move its log.dir aside, and start it again."));
         }
         return new VoterSeat(answer.getRaftId(), node, answer.getQuorumEndpoint());
     }

@@ -72,10 +72,11 @@ public final class Findings {
                     .filter(node -> !node.getFailure().isEmpty())
                     .forEach(node -> findings.explained.add(node.getId()));
         } else if (failure != null) {
+            Outage outage = Outage.of(report);
             findings.add(
                     CRITICAL,
-                    outage(report) + " Nothing can change or fail over. " + remainingWork(report.getNodesList())
-                            + " Start a majority of the voters, and check their disks and that they reach each other.",
+                    outage.summary() + " Nothing can change or fail over. " + remainingWork(report.getNodesList()) + " "
+                            + outage.advice(),
                     "muster nodes",
                     "MusterNoController");
         } else {
@@ -110,23 +111,6 @@ public final class Findings {
                 .max(Map.Entry.comparingByValue())
                 .map(Map.Entry::getKey)
                 .orElse("");
-    }
-
-    /** The node with the newest log knows the voters best; if no voter responds, the last controller does. */
-    private static String outage(StatusReport.Builder report) {
-        List<Integer> voters = report.getNodesList().stream()
-                .filter(node -> node.getVotersCount() > 0)
-                .max(Comparator.comparingLong(NodeStatus::getAppliedOffset))
-                .map(NodeStatus::getVotersList)
-                .orElseGet(() -> report.getCluster().getQuorum().getCurrentVotersList().stream()
-                        .map(voter -> voter.getNodeId())
-                        .toList());
-        long up = report.getNodesList().stream()
-                .filter(node -> node.getFailure().isEmpty() && voters.contains(node.getId()))
-                .count();
-        return voters.isEmpty() || report.getNodesCount() == 0 || 2 * up > voters.size()
-                ? "No controller responds."
-                : "Quorum lost: " + up + " of " + voters.size() + " voters up.";
     }
 
     /** Voters that cannot elect a controller may still renew leases. */

@@ -258,7 +258,27 @@ class FindingsTest {
                 .startsWith("Quorum lost: 1 of 3 voters up.");
         report.addNodesBuilder().setId(3);
         assertThat(Findings.judge(report, failure, NOW_MS).getFindings(0).getSentence())
-                .startsWith("No controller responds.");
+                .startsWith("No controller responds.")
+                .doesNotContain("Start a majority");
+    }
+
+    @Test
+    void votersOnNewDirectoriesAreNamedAndDoNotCountAsUp() {
+        failure = new MusterException(ErrorCode.UNAVAILABLE, "timeout");
+        report.addNodesBuilder().setId(1).setHasVoterList(true).addAllVoters(List.of(1, 2, 3));
+        report.addNodesBuilder().setId(2).setHasVoterList(true).setAwaitsAddition(true);
+        report.addNodesBuilder().setId(3).setHasVoterList(true).setAwaitsAddition(true);
+        report.addNodesBuilder().setId(4).setAwaitsAddition(true); // a spare
+        assertThat(Findings.judge(report.clone(), failure, NOW_MS)
+                        .getFindings(0)
+                        .getSentence())
+                .startsWith("Quorum lost: 1 of 3 voters up.")
+                .contains("The disk of voters 2, 3 is lost", "lost-majority.md")
+                .doesNotContain("Start a majority");
+
+        report.getNodesBuilder(0).clearVoters(); // restarted, so it waits for a witness and has not loaded its log
+        assertThat(Findings.judge(report, failure, NOW_MS).getFindings(0).getSentence())
+                .contains("The disk of voters 2, 3 is lost");
     }
 
     @Test

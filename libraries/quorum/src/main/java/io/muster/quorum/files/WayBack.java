@@ -10,7 +10,8 @@ public final class WayBack {
             "To continue as a broker, remove it from controller.quorum.voters, and start it with process.roles=broker.";
 
     private static final String ANEW =
-            "move log.dir aside, start it with an empty one (after 'muster storage format', unless cluster.name is set)";
+            "check that a majority of the voters is running without this one, move log.dir aside, and start the node (after"
+                    + " 'muster storage format', unless cluster.name is set)";
 
     private WayBack() {}
 
@@ -24,6 +25,7 @@ public final class WayBack {
         return "Restore the directory of voter " + nodeId
                 + " to its state when the node last stopped (an older copy is also refused). If that state is lost, "
                 + ANEW
-                + "; it then rejoins by itself. The other voters keep working while they form a majority. See docs/voter-refused.md.";
+                + "; it then rejoins by itself. Without such a majority, keep every directory and see docs/lost-majority.md. See also"
+                + " docs/voter-refused.md.";
     }
 }
