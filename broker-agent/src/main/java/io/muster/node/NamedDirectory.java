@@ -15,15 +15,15 @@ final class NamedDirectory {
     private NamedDirectory() {}
 
     /**
-     * Formats a blank directory. It gets a random directory id like any other, so the other voters recognize a voter that lost its disk. A
-     * partly formatted one is left alone, because it may be an interrupted restore.
+     * Formats a blank directory. It gets a random directory id like any other, so the other voters recognize a voter that lost its disk. An
+     * interrupted format of a blank directory is finished; an interrupted restore is left alone.
      *
      * @throws MusterException if the directory cannot be formatted, or belongs to another cluster
      */
     static void prepare(NodeConfig config) {
         Path dir = config.logDir();
         config.clusterId()
-                .filter(id -> !StorageDirectory.isFormatted(dir) && !StorageDirectory.isHalfFormatted(dir))
+                .filter(id -> StorageDirectory.awaitsFormatByNode(dir))
                 .ifPresent(id -> {
                     StorageDirectory.formatByNode(dir, id, config.nodeId());
                     LOG.info(

@@ -20,6 +20,7 @@ import io.muster.metadata.storage.StorageDirectory;
 import io.muster.net.HostPort;
 import io.muster.rpc.v1.ChangeVotersRequest;
 import io.muster.rpc.v1.DescribeNodeReply;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -227,8 +228,26 @@ class NamedClusterTest implements Workload {
                 .hasMessageContaining("contradicts cluster.name");
         Path foreign = Files.createFile(Files.createDirectory(dir.resolve("1")).resolve("photo.jpg"));
         assertThatThrownBy(() -> join(node(1, 1))).hasMessageContaining("photo.jpg");
-        Files.move(foreign, foreign.resolveSibling("format.underway"));
+        Path mark = Files.move(foreign, foreign.resolveSibling("format.underway"));
+        for (String remains : List.of("format.underway.tmp", "committed")) { // of a restore, and of a forced format
+            Path file = Files.createFile(mark.resolveSibling(remains));
+            assertThatThrownBy(() -> join(node(1, 1))).hasMessageContaining("only partly formatted");
+            Files.delete(file);
+        }
+        Files.writeString(mark, "+");
         assertThatThrownBy(() -> join(node(1, 1))).hasMessageContaining("only partly formatted");
+    }
+
+    @Test
+    void anInterruptedFirstStartIsFinished() throws IOException {
+        Path directory = dir.resolve("1");
+        Files.createDirectories(directory.resolve("raft"));
+        Files.createFile(directory.resolve("format.underway"));
+        Files.createFile(directory.resolve("meta.properties.tmp"));
+
+        Muster node = join(node(1, 1));
+
+        await().atMost(SOON).until(() -> node.health().isReady());
     }
 
     @Test

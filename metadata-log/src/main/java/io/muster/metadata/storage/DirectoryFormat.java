@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 import java.util.Set;
@@ -92,6 +93,33 @@ final class DirectoryFormat {
         }
     }
 
+    /** True if the interrupted format had nothing to delete and nothing to restore, so that finishing it loses nothing. */
+    static boolean isHalfMadeAndBlank(Path path) {
+        try {
+            return foreign(path).equals(List.of(UNDERWAY))
+                    && Files.size(path.resolve(UNDERWAY)) == 0
+                    && Files.notExists(path.resolve(UNDERWAY + TEMPORARY));
+        } catch (IOException e) {
+            throw Unreadable.of(path, "read", e);
+        }
+    }
+
+    /** Only a restore uses a temporary file, so that its mark is recognized even if the disk had no space for the content. */
+    private static void mark(Path path, Consumer<StorageDirectory> content) throws IOException {
+        if (content == BLANK) {
+            try (FileChannel mark = FileChannel.open(
+                    path.resolve(UNDERWAY),
+                    StandardOpenOption.CREATE,
+                    StandardOpenOption.TRUNCATE_EXISTING,
+                    StandardOpenOption.WRITE)) {
+                mark.force(true);
+            }
+            DurableFiles.syncDirectory(path);
+        } else {
+            DurableFiles.write(path.resolve(UNDERWAY), FILLED);
+        }
+    }
+
     /** @param content fills the blank directory before it counts as formatted */
     static StorageIdentity format(
             Path path, StorageIdentity identity, boolean force, Progress progress, Consumer<StorageDirectory> content) {
@@ -128,7 +156,7 @@ final class DirectoryFormat {
                     refuseFormatted(path); // another process may have formatted it in the meantime
                 }
                 progress.done("lock");
-                DurableFiles.write(path.resolve(UNDERWAY), content == BLANK ? new byte[0] : FILLED);
+                mark(path, content);
                 progress.done("mark");
                 if (held.isValid() && (force || halfMade)) {
                     deleteOwnFiles(path, progress);

@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  * lock               held by the one process that uses the directory
  * raft/              the Raft log, votes and snapshots
  * raft-removed/      where Ratis would move a log that it gives up
- * format.underway    empty; exists while the directory is being formatted
+ * replaced/N/        the former files of a voter that has rejoined; nothing reads them
+ * format.underway    exists while the directory is being formatted; empty, except during a restore
  * generation         the newest generation of the quorum that this node knows of; absent for the first
  * generations/N/     the voter's files of generation N: those above from voter.properties to committed, and raft/
  * </pre>
@@ -46,6 +47,7 @@ public final class StorageDirectory implements AutoCloseable {
     static final String LOCK = "lock";
     static final String RAFT = "raft";
     private static final String RAFT_REMOVED = "raft-removed";
+    private static final String REPLACED = "replaced";
     static final String VOTER_PROPERTIES = "voter.properties";
     static final String BOOTSTRAPPED = "bootstrapped";
     private static final String COMMITTED = "committed";
@@ -69,6 +71,7 @@ public final class StorageDirectory implements AutoCloseable {
             LOCK,
             RAFT,
             RAFT_REMOVED,
+            REPLACED,
             Generations.FILE,
             Generations.HOME,
             DirectoryFormat.UNDERWAY);
@@ -148,6 +151,13 @@ public final class StorageDirectory implements AutoCloseable {
     /** True if a format of {@code dir} was interrupted; {@link #format} then completes it. */
     public static boolean isHalfFormatted(Path dir) {
         return DirectoryFormat.isHalfMade(dir.toAbsolutePath());
+    }
+
+    /** True if a starting node may format {@code dir}: it is not formatted, and holds no remains of a restore or of earlier data. */
+    public static boolean awaitsFormatByNode(Path dir) {
+        Path path = dir.toAbsolutePath();
+        return !DirectoryFormat.isFormatted(path)
+                && (!DirectoryFormat.isHalfMade(path) || DirectoryFormat.isHalfMadeAndBlank(path));
     }
 
     /**
@@ -322,6 +332,11 @@ public final class StorageDirectory implements AutoCloseable {
     public static Path raftDirectory(Path dir) {
         Path path = dir.toAbsolutePath();
         return Generations.home(path, Generations.newest(path)).resolve(RAFT);
+    }
+
+    /** Where a voter that the quorum has replaced moves its files before it rejoins. */
+    public Path replacedDirectory() {
+        return own(REPLACED);
     }
 
     /** The file with the mark of how far the log was written here. */
