@@ -27,10 +27,9 @@ plant() { # plant BUG CLASS RIGHT WRONG MODULE TESTS
     git checkout -q -- "$file"
 }
 
-plant "no directory sync for a vote" DurableTerm 'DurableFiles.syncDirectory(current);' '' quorum QuorumGuardTest
-plant "a candidate does not sync its own vote" VoterServer 'own.coverVotes(group.getGroupId().toByteString(), self.toByteString());' '' \
-    quorum QuorumGuardTest
-plant "no sync for a term that a leader brings" DurableTerm 'Math.max(term, heard.get()) > synced' 'term > synced' quorum QuorumGuardTest
+plant "Ratis stores the term itself" MembershipRules 'ratis().storeTermIn(own.term());' '' quorum QuorumGuardTest
+plant "a term that was not stored stays in effect" RatisInternals 'revertTo(file.getMetadata());' '' quorum FailedWriteTest
+plant "a truncation is not recorded" OwnProgress 'next.write(storage);' '' quorum FailedWriteTest
 plant "no check of the receiver" QuorumGuard '!self.equals(sender.getReplyId())' 'self.isEmpty()' quorum QuorumGuardTest
 plant "a joiner starts with the full list" RatisMetadataLog 'settings.voters() : List.of()' 'settings.voters() : List.copyOf(settings.voters())' \
     quorum QuorumRecoveryTest

@@ -48,7 +48,7 @@ final class AutoJoin implements AutoCloseable {
         try {
             if (isReplacing || config.get(QuorumKeys.AUTO_JOIN)) {
                 // Controllers before 0.3.0 would evict a running voter for a copy of its config.
-                if (voters().stream().noneMatch(voter -> voter.getNodeId() == config.nodeId() && !isSilent(voter))) {
+                if (!ownSeatResponds()) {
                     join(ChangeVotersRequest.newBuilder()
                             .setOnlyToReplaceItself(isReplacing)
                             .setReason(
@@ -70,6 +70,20 @@ final class AutoJoin implements AutoCloseable {
             }
             lastProblem = problem;
         }
+    }
+
+    /** False if the controller hears from a voter with this node's id, or cannot be asked. */
+    boolean isOwnSeatSilent() {
+        try {
+            return !ownSeatResponds();
+        } catch (MusterException e) {
+            LOG.debug("Could not ask the controller about voter {}", config.nodeId(), e);
+            return false;
+        }
+    }
+
+    private boolean ownSeatResponds() {
+        return voters().stream().anyMatch(voter -> voter.getNodeId() == config.nodeId() && !isSilent(voter));
     }
 
     private void join(ChangeVotersRequest.Builder request) {

@@ -27,6 +27,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -55,6 +56,7 @@ final class PeerLogs implements PeerLogProbe, AutoCloseable {
     private final Executor asking = untilClosed.fixedContextExecutor(SharedThreads.BLOCKING);
 
     private volatile boolean isExiting;
+    private volatile BooleanSupplier seatSilence = () -> false;
     private volatile Supplier<Map<Integer, VoterHeap>> heaps = Map::of;
     private volatile Consumer<DescribeNodeReply> onHeaps = reply -> {};
 
@@ -107,6 +109,15 @@ final class PeerLogs implements PeerLogProbe, AutoCloseable {
     void exchangeHeaps(Supplier<Map<Integer, VoterHeap>> known, Consumer<DescribeNodeReply> learn) {
         heaps = known;
         onHeaps = learn;
+    }
+
+    void findSilentSeatBy(BooleanSupplier isSilent) {
+        seatSilence = isSilent;
+    }
+
+    @Override
+    public boolean isOwnSeatSilent() {
+        return seatSilence.getAsBoolean();
     }
 
     /** Every later question tells the other voter that this process is shutting down. */

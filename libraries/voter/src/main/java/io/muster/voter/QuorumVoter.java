@@ -174,6 +174,7 @@ final class QuorumVoter implements VoterRole {
         log.confirmUnknownLeadersBy(admission.presentVoters()::include);
         this.nodeId = config.nodeId();
         this.autoJoin = new AutoJoin(config, channels);
+        peerLogs.findSilentSeatBy(autoJoin::isOwnSeatSilent);
         this.addition = new PendingAddition(log, admission, autoJoin, config);
         this.listener = config.advertisedListener();
         this.quorumEndpoint = config.quorumEndpoint().toString();
@@ -350,8 +351,8 @@ final class QuorumVoter implements VoterRole {
 
     private void runStart() {
         try {
-            boolean isRestart = !diskFacts().getRaftLogBlank();
             admission.await(ADMISSION_ROUND_MS);
+            boolean isRestart = !diskFacts().getRaftLogBlank();
             log.useRaftId(admission.raftId());
             VoterSeat self = new VoterSeat(log.raftId(), nodeId, quorumEndpoint);
             addresses.report(listener, Optional.of(self));

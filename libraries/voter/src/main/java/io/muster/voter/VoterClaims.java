@@ -105,6 +105,7 @@ final class VoterClaims {
                 .setLastIndex(claim.reached().lastIndex())
                 .setRaftId(claim.raftId())
                 .setLogId(claim.logId())
+                .setRecordsTruncations(claim.recordsTruncations())
                 .build();
     }
 
@@ -117,6 +118,7 @@ final class VoterClaims {
                 wire.getRun(),
                 new VoterPosition(wire.getTerm(), wire.getLastTerm(), wire.getLastIndex()),
                 wire.getRaftId().isEmpty() ? Integer.toString(wire.getNodeId()) : wire.getRaftId(),
-                wire.getLogId());
+                wire.getLogId(),
+                wire.getRecordsTruncations());
     }
 }

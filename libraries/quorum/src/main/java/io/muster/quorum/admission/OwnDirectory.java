@@ -11,13 +11,17 @@ import io.muster.quorum.VoterPosition;
 import io.muster.quorum.admission.StartingVoter.Stage;
 import io.muster.quorum.durability.StartChecks;
 import io.muster.quorum.files.RaftFiles;
+import io.muster.quorum.files.ReplacedFiles;
 import io.muster.quorum.files.VoterMilestones;
 import io.muster.quorum.recovery.SurvivingLog;
 import io.muster.quorum.wire.RatisIds;
+import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.util.ProtoUtils;
 
@@ -28,10 +32,13 @@ final class OwnDirectory {
     private final String clusterName;
     private final List<Voter> listed;
     private final String run = UUID.randomUUID().toString();
-    private final AtomicLong memberSince = new AtomicLong(-1);
+    /** By Raft id, because a directory that rejoins takes a new one. */
+    private final Map<String, Long> memberSince = new ConcurrentHashMap<>();
 
     /** Releases before 0.3.0 store the id only in the log itself. */
-    private final long idInLog;
+    private volatile long idInLog;
+
+    private final boolean recordsTruncations;
 
     OwnDirectory(StorageDirectory storage, VoterMilestones milestones, String clusterName, List<Voter> listed) {
         this.storage = storage;
@@ -39,6 +46,14 @@ final class OwnDirectory {
         this.clusterName = clusterName;
         this.listed = List.copyOf(listed);
         this.idInLog = milestones.wasBootstrapped() && milestones.logId().isEmpty() ? readLogId(storage) : 0;
+        this.recordsTruncations = StartChecks.recordsTruncations(storage);
+    }
+
+    /** Makes the voter's files blank, and returns where the old ones are. */
+    Path moveAside() throws IOException {
+        Path aside = ReplacedFiles.moveAside(storage);
+        idInLog = 0;
+        return aside;
     }
 
     private static long readLogId(StorageDirectory storage) {
@@ -60,7 +75,7 @@ final class OwnDirectory {
         Stage stage = milestones.hasJoined() ? Stage.JOINED : milestones.wasAdmitted() ? Stage.ANNOUNCING : Stage.NEW;
         // A new voter replays configurations from before its addition, which prove no removal.
         if ((VoterSeat.isInitial(raftId) && stage == Stage.JOINED) || RatisIds.isNamed(raftId, stored)) {
-            memberSince.accumulateAndGet(stored.getIndex(), Math::max);
+            memberSince.merge(raftId, stored.getIndex(), Math::max);
         }
         var log = new PeerLog.Log(
                 !milestones.wasBootstrapped() && RaftFiles.isBlank(storage.raftDirectory()),
@@ -78,10 +93,11 @@ final class OwnDirectory {
                 run,
                 reached,
                 raftId,
-                log.id());
+                log.id(),
+                recordsTruncations);
         var directory = new StartingVoter.Directory(
                 stage,
-                memberSince.get(),
+                memberSince.getOrDefault(raftId, -1L),
                 milestones.logHolders(),
                 storage.wasMoved(),
                 storage.wasFormattedByNode(),

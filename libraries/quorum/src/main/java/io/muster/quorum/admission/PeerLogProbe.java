@@ -26,4 +26,9 @@ public interface PeerLogProbe {
     default Survey everybodyEvenIfSlow() {
         return new Survey(everybody(), List.of());
     }
+
+    /** True if the controller confirms that it does not hear from the current voter of this node. Blocks for a few seconds at most. */
+    default boolean isOwnSeatSilent() {
+        return false;
+    }
 }

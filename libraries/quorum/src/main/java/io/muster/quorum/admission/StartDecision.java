@@ -72,6 +72,12 @@ public final class StartDecision {
     // ---- a voter that has taken part
 
     private Verdict resume() {
+        if (wasReplaced()) {
+            boolean successorAnswers = peers.ofThisQuorum().anyMatch(peer -> peer.nodeId() == self.nodeId());
+            return peers.haveLeader() && !successorAnswers
+                    ? new Verdict.Rejoin(messages.successorResponds())
+                    : new Verdict.Wait(successorAnswers ? messages.successorResponds() : messages.noLeaderToRejoin());
+        }
         Optional<Verdict.Refuse> refusal = refusal();
         if (refusal.isPresent()) {
             return refusal.get();
@@ -85,6 +91,19 @@ public final class StartDecision {
         return witnesses().size() >= needed
                 ? new Verdict.Resume()
                 : new Verdict.Wait(messages.unconfirmedReturn(needed, missing()));
+    }
+
+    /** Whether the only objection to this directory is that another one of this node has its seat. */
+    private boolean wasReplaced() {
+        return refusal().filter(Verdict.Removed.class::isInstance).isPresent()
+                && isSeatTaken()
+                && peers.replies().allMatch(peer -> forgotten(peer).isEmpty());
+    }
+
+    private boolean isSeatTaken() {
+        return self.seat()
+                .filter(own -> committedVoters().orElse(List.of()).stream().anyMatch(own::succeeds))
+                .isPresent();
     }
 
     /** Of two logs, the first to start goes on. So a running quorum can always restart its voters. */
@@ -133,7 +152,8 @@ public final class StartDecision {
                                 .directoryId()
                                 .equals(self.claim().directoryId()))
                 .findFirst();
-        if (knowsThisDirectory.isPresent()) {
+        // A replaced directory is blank after it has moved its files aside.
+        if (knowsThisDirectory.isPresent() && !isSeatTaken()) {
             return new Verdict.Unusable(messages.emptied(knowsThisDirectory.get()));
         }
         if (peers.withNewerGeneration().filter(peer -> peer.is(Flag.HAS_LEADER)).isPresent()) {
@@ -150,8 +170,9 @@ public final class StartDecision {
     /** Whether its node id is no safe Raft id: it may have voted under it, or the quorum is not the one that it lists. */
     public boolean mustBeAdded() {
         Set<String> listed = self.listedIds().stream().map(String::valueOf).collect(Collectors.toSet());
-        return !self.isReturning()
-                && (!self.hasInitialId()
+        return self.isReturning()
+                ? wasReplaced()
+                : (!self.hasInitialId()
                         || peers.withNewerGeneration().isPresent()
                         || peers.replies().anyMatch(this::hasSeenEarlierSelf)
                         || peers.ofThisQuorum().anyMatch(peer -> !peer.log().isBlank() && !peer.is(Flag.NOTES_VOTERS))

@@ -50,7 +50,7 @@ record StartMessages(StartingVoter self, Peers peers) {
         return "The log of voter " + self.nodeId() + " is blank, but " + ownCluster() + " exists"
                 + (holders.isEmpty() ? "" : " (nodes with a log: " + list(holders) + ")")
                 + ". This node joins when a majority of its voters is running. Start them, or see docs/lost-majority.md if "
-                + "their disks are lost. To start a new cluster instead, stop all voters and empty their log.dir."
+                + "their disks are lost. To start a new cluster instead, stop all voters and move their log.dir aside."
                 + ignored();
     }
 
@@ -82,11 +82,13 @@ record StartMessages(StartingVoter self, Peers peers) {
         if (peer.clusterId().equals(self.claim().clusterId())) {
             return found + " has log " + self.log().id()
                     + ": it belongs to another cluster of that name. Check which volume "
-                    + "is mounted at log.dir, and controller.quorum.voters. With an empty log.dir, this node joins those voters.";
+                    + "is mounted at log.dir, and controller.quorum.voters. To join those voters, move log.dir aside while a majority of them is running.";
         }
         return found + " belongs to " + ownCluster()
                 + ". Correct cluster.name, log.dir or controller.quorum.voters on this node"
-                + (self.clusterName().isEmpty() ? ", or format an empty log.dir for the right cluster." : ".");
+                + (self.clusterName().isEmpty()
+                        ? ", or move log.dir aside and format a new one for the right cluster."
+                        : ".");
     }
 
     String stale(PeerLog witness, String forgotten) {
@@ -109,6 +111,21 @@ record StartMessages(StartingVoter self, Peers peers) {
                 + (wasReplaced
                         ? "A newer directory of this node has replaced it. " + WayBack.of(self.nodeId())
                         : WayBack.toTheQuorum(self.nodeId()));
+    }
+
+    String successorResponds() {
+        return replaced()
+                + "That directory may still be in use. This one rejoins when the controller has not heard from it for"
+                + " five seconds. If another process runs with node.id " + self.nodeId() + ", stop one of the two.";
+    }
+
+    String noLeaderToRejoin() {
+        return replaced() + "This one rejoins when a majority of the voters is running without it. Start them, or see"
+                + " docs/lost-majority.md if their disks are lost.";
+    }
+
+    private String replaced() {
+        return "A newer directory of node " + self.nodeId() + " has replaced this voter. ";
     }
 
     String logIsGone() {

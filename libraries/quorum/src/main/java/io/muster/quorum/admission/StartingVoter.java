@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What a voter knows without asking anybody: its config and its disk.
@@ -58,6 +59,15 @@ public record StartingVoter(
 
     Set<Integer> listedIds() {
         return listed.stream().map(Voter::id).collect(Collectors.toSet());
+    }
+
+    /** Its Raft id and address, if its config or its log has the address. */
+    Optional<VoterSeat> seat() {
+        return Stream.concat(listed.stream(), StartDecision.addresses(log.voters()).stream())
+                .filter(voter -> voter.id() == nodeId())
+                .findFirst()
+                .map(voter ->
+                        new VoterSeat(claim.raftId(), nodeId(), voter.endpoint().toString()));
     }
 
     boolean hasInitialId() {

@@ -18,6 +18,14 @@ public sealed interface Verdict {
      */
     record Join(long generation) implements Verdict {}
 
+    /**
+     * A newer directory of this node has taken the voter's seat. Once the controller finds that seat silent, the voter moves its files aside
+     * and joins like a blank one.
+     *
+     * @param sentence what it waits for until then
+     */
+    record Rejoin(String sentence) implements Verdict {}
+
     /** The voter must ask again later; the sentence says what is missing. */
     record Wait(String sentence) implements Verdict {}
 

@@ -14,6 +14,7 @@ import io.muster.quorum.files.DiskFailure;
 import io.muster.quorum.files.VoterMilestones;
 import io.muster.quorum.wire.RatisIds;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -168,7 +169,10 @@ public final class VoterAdmission {
             questions.forget();
             decision = decide(true, roundMs);
         }
-        if (decision.verdict() instanceof Verdict.Join join) {
+        if (decision.verdict() instanceof Verdict.Rejoin) {
+            write(this::startOver);
+            prepareToJoin(storage.generation(), decideNow().logHolders());
+        } else if (decision.verdict() instanceof Verdict.Join join) {
             prepareToJoin(join.generation(), decision.logHolders());
         } else {
             if (!milestones.hasJoined()) {
@@ -178,6 +182,17 @@ public final class VoterAdmission {
             takesPart = true;
         }
         waits = "";
+    }
+
+    private void startOver() throws IOException {
+        Path aside = directory.moveAside();
+        reached = VoterPosition.NONE;
+        raftId = RatisIds.newcomer(nodeId);
+        LOG.warn(
+                "A newer directory of node {} has replaced this voter and is silent now, so this one rejoins with a blank log. The"
+                        + " former log was moved to {}; delete it when the node is ready",
+                nodeId,
+                aside);
     }
 
     private void prepareToJoin(long generation, Map<Integer, String> logHolders) {
@@ -214,6 +229,12 @@ public final class VoterAdmission {
             if (verdict instanceof Verdict.Join
                     || (verdict instanceof Verdict.Admit && (announces || hasHeardEnough))) {
                 return decision;
+            }
+            if (verdict instanceof Verdict.Rejoin rejoin && hasHeardEnough) {
+                if (probe.isOwnSeatSilent()) {
+                    return decision;
+                }
+                verdict = new Verdict.Wait(rejoin.sentence());
             }
             if (verdict instanceof Verdict.Wait wait) {
                 waits = wait.sentence();

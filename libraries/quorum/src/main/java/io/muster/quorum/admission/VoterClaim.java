@@ -14,6 +14,7 @@ import io.muster.quorum.VoterPosition;
  * @param reached the position of its term and log
  * @param raftId its Raft id; another one is another voter, whose past is not its own
  * @param logId the id of the metadata log on its disk; 0 if unknown
+ * @param recordsTruncations true if no truncation has lowered {@code reached}; false after a run of a release before 0.4.0
  */
 public record VoterClaim(
         int nodeId,
@@ -23,15 +24,16 @@ public record VoterClaim(
         String run,
         VoterPosition reached,
         String raftId,
-        long logId) {
+        long logId,
+        boolean recordsTruncations) {
     /** Of an initial voter. */
     public VoterClaim(int nodeId, String clusterId, String directoryId, long start, String run, VoterPosition reached) {
-        this(nodeId, clusterId, directoryId, start, run, reached, Integer.toString(nodeId), 0);
+        this(nodeId, clusterId, directoryId, start, run, reached, Integer.toString(nodeId), 0, false);
     }
 
     /** The same claim with another position. */
     public VoterClaim withReached(VoterPosition further) {
-        return new VoterClaim(nodeId, clusterId, directoryId, start, run, further, raftId, logId);
+        return new VoterClaim(nodeId, clusterId, directoryId, start, run, further, raftId, logId, recordsTruncations);
     }
 
     private boolean isSameProcess(VoterClaim other) {
@@ -58,9 +60,10 @@ public record VoterClaim(
                     + "number "
                     + start;
         }
-        // In a later term, a leader may have truncated uncommitted entries, and this process may have ended before it
-        // received their replacement.
-        if (reached.term() <= known.reached.term() && reached.logEndsBefore(known.reached)) {
+        // An earlier release keeps no record, so a later term must stand for a truncation whose new entries have not
+        // arrived.
+        boolean mayBeTruncated = !recordsTruncations && reached.term() > known.reached.term();
+        if (!mayBeTruncated && reached.logEndsBefore(known.reached)) {
             return "this directory contained the Raft log up to " + entry(known.reached) + " but now ends at "
                     + entry(reached);
         }

@@ -48,7 +48,8 @@ final class VoterNotes {
                                     part[3],
                                     VoterPosition.NONE,
                                     raftId,
-                                    0));
+                                    0,
+                                    false));
                 }
             }
         } catch (IOException | RuntimeException e) {

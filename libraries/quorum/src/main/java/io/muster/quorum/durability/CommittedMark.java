@@ -4,10 +4,8 @@ import io.muster.quorum.VoterPosition;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,20 +19,22 @@ import org.jspecify.annotations.Nullable;
  * voters can detect a loss ({@code StartDecision}).
  *
  * <p>Term and index are compared as Raft compares logs: a later leader may truncate uncommitted entries, but its own
- * entries have a higher term. The mark is moved back before such a truncation, because the process may crash before the
- * new entries are written. Thread-safe.
+ * entries have a higher term. The mark is moved back and fsynced before such a truncation, because the process may crash
+ * before the new entries are written. Thread-safe.
  */
 final class CommittedMark implements AutoCloseable {
-    private static final int BYTES = 4 * Long.BYTES + Integer.BYTES;
-    /** The format of versions that recorded only the last applied index. */
-    private static final int OLD_BYTES = Long.BYTES + Integer.BYTES;
-
     private static final long VOTED = 1;
     private static final long CONFIGURED = 2;
+    private static final long RECORDED = 4;
 
-    /** The contents of a mark. */
-    record Content(VoterPosition reached, boolean voted, boolean configured) {
-        static final Content NOTHING = new Content(VoterPosition.NONE, false, false);
+    /**
+     * The contents of a mark.
+     *
+     * @param recorded true if the {@link TruncationRecord} and the copy of the {@link StoredConfiguration} are up to date. Releases before 0.4.0
+     *     maintain neither, and clear this flag with their first write
+     */
+    record Content(VoterPosition reached, boolean voted, boolean configured, boolean recorded) {
+        static final Content NOTHING = new Content(VoterPosition.NONE, false, false, false);
 
         /** True if the term of the last entry is unknown, so that only the index is compared. */
         boolean hasNoTerm() {
@@ -59,35 +59,35 @@ final class CommittedMark implements AutoCloseable {
         var now = new VoterPosition(content.reached().term(), lastTerm, lastIndex);
         boolean further = content.hasNoTerm() || content.reached().logEndsBefore(now);
         if (further && lastTerm >= cutBelowTerm) {
-            write(new Content(now, content.voted(), content.configured()), false);
+            write(now, content.voted(), content.configured(), false);
         }
     }
 
     /**
-     * A leader is about to replace all entries after this one with entries of {@code term}; none of the old ones was
-     * committed.
+     * A leader is about to replace all entries after this one; none of them was committed. The mark advances again with an entry of {@code term}
+     * or later, which cannot be one of them. That leader commits nothing before it has sent such an entry.
      */
     synchronized void cutting(long lastTerm, long lastIndex, long term) throws IOException {
         var now = new VoterPosition(content.reached().term(), lastTerm, lastIndex);
+        cutBelowTerm = Math.max(cutBelowTerm, term);
         if (now.logEndsBefore(content.reached())) {
-            cutBelowTerm = term;
-            write(new Content(now, content.voted(), content.configured()), false);
+            write(now, content.voted(), content.configured(), true);
         }
     }
 
     /** This term, and whether this voter has voted in it, is on disk and may be sent to others. */
     synchronized void synced(long term, boolean voted) throws IOException {
         VoterPosition at = content.reached();
-        if (term > at.term() || (term == at.term() && voted && !content.voted())) {
-            var now = new VoterPosition(term, at.lastTerm(), at.lastIndex());
-            write(new Content(now, voted, content.configured()), true);
+        boolean isNew = (voted && !content.voted()) || (term > 0 && !content.recorded());
+        if (term > at.term() || (term == at.term() && isNew)) {
+            write(new VoterPosition(term, at.lastTerm(), at.lastIndex()), voted, content.configured(), true);
         }
     }
 
     /** The file that lists the voters is on disk. From now on, its absence means that data was lost. */
     synchronized void configured() throws IOException {
         if (!content.configured()) {
-            write(new Content(content.reached(), content.voted(), true), false);
+            write(content.reached(), content.voted(), true, false);
         }
     }
 
@@ -96,48 +96,36 @@ final class CommittedMark implements AutoCloseable {
         return content;
     }
 
-    private void write(Content now, boolean sync) throws IOException {
-        ByteBuffer bytes = ByteBuffer.allocate(BYTES)
-                .putLong(now.reached().term())
-                .putLong(now.reached().lastTerm())
-                .putLong(now.reached().lastIndex())
-                .putLong((now.voted() ? VOTED : 0) | (now.configured() ? CONFIGURED : 0));
-        bytes.putInt(checksum(bytes, BYTES - Integer.BYTES)).flip();
+    private void write(VoterPosition reached, boolean voted, boolean configured, boolean sync) throws IOException {
+        long flags = (voted ? VOTED : 0) | (configured ? CONFIGURED : 0) | RECORDED;
+        byte[] bytes = CheckedLongs.encode(reached.term(), reached.lastTerm(), reached.lastIndex(), flags);
         FileChannel out = channel;
         if (out == null) {
             out = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
             channel = out;
         }
-        out.write(bytes, 0);
+        out.write(ByteBuffer.wrap(bytes), 0);
         if (sync) {
             out.force(true);
         }
-        content = now;
+        content = new Content(reached, voted, configured, true);
     }
 
     /** Reads the mark in a file; empty if there is none or it cannot be read. */
     static Content read(Path file) throws IOException {
-        if (!Files.exists(file)) {
+        long[] values = CheckedLongs.read(file);
+        if (values.length == 1) { // the format of versions that recorded only the last applied index
+            return new Content(new VoterPosition(0, -1, values[0]), false, false, false);
+        }
+        if (values.length != 4) {
             return Content.NOTHING;
         }
-        ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file));
-        int length = bytes.capacity();
-        if ((length != BYTES && length != OLD_BYTES)
-                || bytes.getInt(length - Integer.BYTES) != checksum(bytes, length - Integer.BYTES)) {
-            return Content.NOTHING;
-        }
-        if (length == OLD_BYTES) {
-            return new Content(new VoterPosition(0, -1, bytes.getLong()), false, false);
-        }
-        var reached = new VoterPosition(bytes.getLong(), bytes.getLong(), bytes.getLong());
-        long flags = bytes.getLong();
-        return new Content(reached, (flags & VOTED) != 0, (flags & CONFIGURED) != 0);
-    }
-
-    private static int checksum(ByteBuffer bytes, int length) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes.array(), 0, length);
-        return (int) crc.getValue();
+        long flags = values[3];
+        return new Content(
+                new VoterPosition(values[0], values[1], values[2]),
+                (flags & VOTED) != 0,
+                (flags & CONFIGURED) != 0,
+                (flags & RECORDED) != 0);
     }
 
     @Override

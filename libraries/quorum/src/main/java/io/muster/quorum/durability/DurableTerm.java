@@ -1,66 +1,83 @@
 package io.muster.quorum.durability;
 
-import io.muster.error.MusterException;
+import io.muster.logging.SafeLogger;
 import io.muster.metadata.storage.DurableFiles;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.storage.RaftStorageMetadata;
+import org.apache.ratis.server.storage.RaftStorageMetadataFile;
 
 /**
- * Makes a voter's term and vote durable before other voters learn of them, and records them in its mark.
+ * Stores a voter's term and vote in place of Ratis, and records them in its mark. Ratis calls it before it acts on either.
  *
- * <p>Ratis 3.3.0 writes term and vote to a temporary file, fsyncs it and renames it, but never fsyncs the directory:
- * after a power cut, the old term and vote may be back. Then the voter may vote a second time in the same term (we have
- * seen two leaders in one term), or follow the leader of an older term again and truncate entries that it acknowledged
- * to the newer one. Raft requires a durable term before any reply. So the directory is fsynced before every vote, and
- * before every reply in a term above the last durable one. That is one more fsync for each term and vote.
- *
- * <p>The reply to the first append of a new leader still carries the previous term, so the leader's term is the one to
- * make durable. Thread-safe.
+ * <p>Ratis 3.3.0 renames its temporary file even if the write failed, which leaves an empty file on a full disk. It also does not fsync the
+ * directory, so after a power cut the voter could vote twice in one term. Thread-safe.
  */
-final class DurableTerm {
+final class DurableTerm implements RaftStorageMetadataFile {
+    private static final SafeLogger LOG = SafeLogger.of(DurableTerm.class);
+
     private final Path current;
     private final CommittedMark mark;
-    private final AtomicLong heard = new AtomicLong(-1);
-    private volatile long synced = -1;
+    private final Consumer<IOException> onDiskFailure;
+    private RaftMeta stored;
+    private boolean isFailing;
 
-    /** @param current the directory of Ratis's term and vote */
-    DurableTerm(Path current, CommittedMark mark) {
+    /**
+     * @param current the directory of Ratis's term and vote, which must exist
+     * @param onDiskFailure called if the mark cannot be written
+     */
+    DurableTerm(Path current, CommittedMark mark, Consumer<IOException> onDiskFailure) throws IOException {
         this.current = current;
         this.mark = mark;
+        this.onDiskFailure = onDiskFailure;
+        this.stored = RaftMeta.read(current).orElseThrow();
+        DurableFiles.syncDirectory(current); // the previous process may have ended just after its rename
+        mark.synced(stored.term(), stored.hasVote());
     }
 
-    /** A leader of this term sent a message: every later reply may be in this term. */
-    void heard(long leaderTerm) {
-        heard.accumulateAndGet(leaderTerm, Math::max);
+    /** The last term and vote whose write succeeded. */
+    @Override
+    public synchronized RaftStorageMetadata getMetadata() {
+        return RaftStorageMetadata.valueOf(stored.term(), RaftPeerId.valueOf(stored.votedFor()));
     }
 
-    /** Called before a reply in {@code term}, or in the term of a leader that was heard. */
-    void beforeReply(long term) {
-        if (Math.max(term, heard.get()) > synced) {
-            sync();
+    @Override
+    public synchronized void persist(RaftStorageMetadata metadata) throws IOException {
+        var next = new RaftMeta(metadata.getTerm(), metadata.getVotedFor().toString());
+        if (next.equals(stored)) {
+            return;
         }
-    }
-
-    /** Called before a vote is sent. */
-    synchronized void sync() {
+        write(next);
         try {
-            long term = -1;
-            boolean voted = false;
-            RaftMeta meta = RaftMeta.read(current).orElse(null);
-            if (meta != null) {
-                term = meta.term();
-                voted = !meta.votedFor().isEmpty();
-            }
-            DurableFiles.syncDirectory(current);
-            mark.synced(term, voted);
-            synced = Math.max(synced, term);
+            mark.synced(next.term(), next.hasVote());
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot fsync the Raft term and vote in " + current, e);
-        } catch (MusterException e) {
-            throw new UncheckedIOException(
-                    "cannot fsync the Raft term and vote in " + current, new IOException(e.getMessage(), e));
+            onDiskFailure.accept(e);
+            throw e;
         }
+        stored = next;
+    }
+
+    /** A failure does not stop the voter: it still renews leases, and the next message of a candidate or leader repeats the write. */
+    private void write(RaftMeta next) throws IOException {
+        try {
+            next.write(current);
+        } catch (IOException e) {
+            if (!isFailing) {
+                LOG.warn(
+                        "Cannot store Raft term {} in {} ({}). This voter neither votes nor follows a new leader until the write"
+                                + " succeeds. Free space on the disk, or check it for errors.",
+                        next.term(),
+                        current,
+                        e.toString());
+            }
+            isFailing = true;
+            throw e;
+        }
+        if (isFailing) {
+            LOG.info("Stored Raft term {}; this voter takes part in elections again", next.term());
+        }
+        isFailing = false;
     }
 }

@@ -69,6 +69,7 @@ public final class MembershipRules implements ServerInterceptor {
     public void attach(RaftServer.Division division, OwnProgress own) {
         internals = new RatisInternals(division);
         overlap = new SnapshotOverlap(ratis(), own);
+        ratis().storeTermIn(own.term());
         ratis().pauseElections(true);
     }
 
@@ -245,8 +246,7 @@ public final class MembershipRules implements ServerInterceptor {
         if (term < current || (term == current && earlier != null && !earlier.equals(candidate))) {
             return false;
         }
-        ratis().vote(candidate, term);
-        return true;
+        return ratis().vote(candidate, term);
     }
 
     /** Lets Ratis handle entries or a snapshot, and starts no election until its configuration matches the log again. */
@@ -276,6 +276,7 @@ public final class MembershipRules implements ServerInterceptor {
             retain(List.of());
         } finally {
             arriving = null;
+            requireNonNull(overlap).afterMessage();
             changing.unlock();
         }
     }
@@ -305,12 +306,7 @@ public final class MembershipRules implements ServerInterceptor {
 
     /** Ratis has received a whole snapshot from the current leader, and is about to replace the log with it. */
     public void beforeInstallation() {
-        requireNonNull(overlap).beforeInstallation();
-    }
-
-    /** Ratis stores it only after the chunk, so a crash could leave a snapshot of one chunk with an older configuration. */
-    public void storeSnapshotConfiguration() {
-        snapshotConfiguration().ifPresent(ratis()::storeConfiguration);
+        requireNonNull(overlap).beforeInstallation(snapshotConfiguration());
     }
 
     @Override

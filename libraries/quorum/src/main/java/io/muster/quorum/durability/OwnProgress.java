@@ -4,9 +4,8 @@ import io.muster.logging.SafeLogger;
 import io.muster.metadata.storage.DurableFiles;
 import io.muster.metadata.storage.StorageDirectory;
 import io.muster.quorum.VoterPosition;
+import io.muster.quorum.files.RaftFiles;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -16,7 +15,7 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.util.function.CheckedRunnable;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps a running voter's mark up to date with the term, vote and log on its disk. Thread-safe. */
@@ -25,15 +24,16 @@ public final class OwnProgress implements AutoCloseable {
     private static final long FLUSH_NS_MAX = 1_000_000_000;
     private static final long FLUSH_POLL_NS = 200_000;
 
+    private final StorageDirectory storage;
     private final CommittedMark mark;
     private final DurableTerm term;
-    private final Path configuration;
+    private final StoredConfiguration configuration;
     private final Consumer<IOException> onDiskFailure;
     private final FirstReply firstReply;
     private final Truncations truncations = new Truncations();
     private volatile boolean hasReplied;
     private volatile RaftServer.@Nullable Division division;
-    private volatile @Nullable Runnable uncover;
+    private volatile TruncationRecord truncated;
 
     /** What is written before this voter answers another one for the first time. */
     public interface FirstReply {
@@ -48,26 +48,48 @@ public final class OwnProgress implements AutoCloseable {
             throws IOException {
         this.firstReply = firstReply;
         this.mark = new CommittedMark(storage.committedMark());
-        this.term = new DurableTerm(StartChecks.current(storage), mark);
-        this.configuration = StartChecks.configuration(storage);
+        this.storage = storage;
+        this.truncated = TruncationRecord.read(storage);
+        try {
+            this.configuration = new StoredConfiguration(storage, mark);
+            this.term = new DurableTerm(StartChecks.current(storage), mark, onDiskFailure);
+        } catch (IOException e) {
+            mark.close();
+            throw e;
+        }
         this.onDiskFailure = onDiskFailure;
     }
 
-    /** Called before each answer to another voter. */
-    void takesPart() {
+    /** Called before each answer to another voter. Returns false if it must not be sent. */
+    boolean takesPart() {
         if (!hasReplied) {
             synchronized (this) {
-                try {
-                    if (!hasReplied) {
-                        firstReply.prepare();
-                        hasReplied = true;
-                    }
-                } catch (IOException e) {
-                    onDiskFailure.accept(e);
-                    throw new UncheckedIOException("cannot record this voter's participation", e);
-                }
+                hasReplied = hasReplied || writes(firstReply::prepare);
             }
         }
+        return hasReplied;
+    }
+
+    /** Returns false if the write failed, which stops the voter. */
+    private boolean writes(CheckedRunnable<IOException> write) {
+        try {
+            write.run();
+            return true;
+        } catch (IOException e) {
+            onDiskFailure.accept(e);
+            return false;
+        }
+    }
+
+    /** Stops the voter, and the calling thread's work, if the write fails. */
+    void write(CheckedRunnable<IOException> write) {
+        if (!writes(write)) {
+            throw new IllegalStateException("The voter is stopping, because its disk failed");
+        }
+    }
+
+    void fail(IOException cause) {
+        onDiskFailure.accept(cause);
     }
 
     DurableTerm term() {
@@ -79,17 +101,11 @@ public final class OwnProgress implements AutoCloseable {
         return truncations;
     }
 
-    /** Until this is closed, the voter's own vote is made durable before it asks others for theirs. */
-    public void coverVotes(ByteString groupId, ByteString peerId) {
-        VoteDurability.cover(groupId, peerId, term);
-        uncover = () -> VoteDurability.forget(groupId, peerId);
-    }
-
     /** Follows this division from now on. */
     public void follow(RaftServer.Division running) {
         division = running;
-        term.sync();
         note();
+        var unused = noteSnapshot();
     }
 
     /**
@@ -158,64 +174,82 @@ public final class OwnProgress implements AutoCloseable {
         }
     }
 
-    /** Entries from a leader arrived: the mark no longer covers the entries that they replace. */
-    void beforeAppend(AppendEntriesRequestProto append) {
-        term.heard(append.getLeaderTerm());
+    /** Entries from a leader arrived: the mark no longer covers the entries that they replace. Returns false if they must be dropped. */
+    boolean beforeAppend(AppendEntriesRequestProto append) {
         RaftServer.Division running = division;
         if (running == null || append.getLeaderTerm() < mark.content().reached().term()) {
-            return;
+            return true;
         }
         RaftLog log = running.getRaftLog();
         try {
             for (LogEntryProto entry : append.getEntriesList()) {
                 TermIndex own = entry.getIndex() < log.getNextIndex() ? log.getTermIndex(entry.getIndex()) : null;
                 if (own == null) {
-                    return;
+                    break;
                 }
                 if (own.getTerm() != entry.getTerm()) {
-                    willEndAt(log.getTermIndex(entry.getIndex() - 1), entry.getTerm());
-                    return;
+                    return writes(() -> willEndAt(log, log.getTermIndex(entry.getIndex() - 1)));
                 }
             }
         } catch (IllegalStateException e) {
             LOG.debug("The log was closed", e);
         }
+        return true;
     }
 
-    /** Moves the mark back to the last entry that is kept, if any. It advances again with the first entry of {@code nextTerm} or a later term. */
-    void willEndAt(@Nullable TermIndex kept, long nextTerm) {
-        try {
-            mark.cutting(kept == null ? 0 : kept.getTerm(), kept == null ? -1 : kept.getIndex(), nextTerm);
-        } catch (IOException e) {
-            onDiskFailure.accept(e);
-        }
-    }
-
-    /** Makes the file that lists the voters durable and records that it exists. Ratis does not fsync its name. */
-    public void noteConfiguration() {
-        try {
-            if (!mark.content().configured() && Files.exists(configuration)) {
-                DurableFiles.syncDirectory(DurableFiles.parentOf(configuration));
-                mark.configured();
+    /** Records a truncation of the log, and moves the mark back to the last entry that is kept, if any. */
+    void willEndAt(RaftLog log, @Nullable TermIndex last) throws IOException {
+        VoterPosition kept = positionOf(last);
+        VoterPosition lastInMemory = positionOf(log.getLastEntryTermIndex());
+        synchronized (mark) {
+            VoterPosition marked = mark.content().reached();
+            VoterPosition end = lastInMemory.furthest(marked);
+            if (!kept.logEndsBefore(end)) {
+                return;
             }
-        } catch (IOException e) {
-            onDiskFailure.accept(e);
+            TruncationRecord next = truncated.followedBy(end, marked.logEndsBefore(kept) ? marked : kept);
+            next.write(storage);
+            truncated = next;
+            mark.cutting(kept.lastTerm(), kept.lastIndex(), end.lastTerm() + 1);
         }
     }
 
-    /** The position of this voter. Its disk must never be behind this again. */
+    private static VoterPosition positionOf(@Nullable TermIndex entry) {
+        return entry == null ? VoterPosition.NONE : new VoterPosition(0, entry.getTerm(), entry.getIndex());
+    }
+
+    /** Makes a snapshot that is ahead of the log durable, and advances the mark to it. Returns false if the disk failed. */
+    boolean noteSnapshot() {
+        return writes(() -> {
+            for (RaftFiles.Snapshot snapshot : RaftFiles.snapshots(storage.raftDirectory())) {
+                if (mark.content().reached().logEndsBefore(new VoterPosition(0, snapshot.term(), snapshot.index()))) {
+                    Path snapshots = DurableFiles.parentOf(snapshot.file());
+                    DurableFiles.syncDirectory(snapshots);
+                    DurableFiles.syncDirectory(DurableFiles.parentOf(snapshots));
+                    mark.written(snapshot.term(), snapshot.index());
+                }
+            }
+        });
+    }
+
+    /** Ratis has applied this configuration, or received it with a snapshot. Throws unless it is on the disk. */
+    public void verifyConfiguration(LogEntryProto entry) {
+        write(() -> configuration.verify(entry));
+    }
+
+    void storeConfiguration(LogEntryProto entry) {
+        write(() -> configuration.store(entry));
+    }
+
+    /** The position of this voter. Its disk must never be behind this again, except by a recorded truncation. */
     public VoterPosition reached() {
         VoterPosition at = mark.content().reached();
-        return at.lastTerm() < 0 ? new VoterPosition(at.term(), 0, -1) : at;
+        return at.lastTerm() < 0 ? new VoterPosition(at.term(), 0, -1) : truncated.excuse(at);
     }
 
     @Override
     public void close() {
         division = null;
-        Runnable covered = uncover;
-        if (covered != null) {
-            covered.run();
-        }
         try {
             mark.close();
         } catch (IOException e) {

@@ -18,7 +18,6 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
-import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
@@ -39,8 +38,8 @@ import org.jspecify.annotations.Nullable;
  * SUCCESS and adopt the stranger's term), unless it may have become one while this voter was away: a leader, or a
  * candidate ({@link MembershipRules}). A message addressed to another voter is refused too. Ratis does not check that, and if
  * two addresses lead to one process (a stale name, a reused address), it would acknowledge for two voters. Before a
- * reply is sent, the state behind it is durable: the term and vote ({@link DurableTerm}), and the mark of what was
- * acknowledged ({@link CommittedMark}). With TLS, each message must also come from the node that it names as its sender, with a
+ * reply is sent, the entries that it acknowledges are durable, and in the mark
+ * ({@link CommittedMark}). With TLS, each message must also come from the node that it names as its sender, with a
  * certificate that counts at that moment. Without TLS a sender can lie about its name, so this protects against mistakes, not against
  * an attacker on the network. Thread-safe.
  */
@@ -211,35 +210,19 @@ public final class QuorumGuard implements ServerInterceptor {
         return message instanceof InstallSnapshotRequestProto install ? install.getLeaderTerm() : 0;
     }
 
-    private void hear(Object message) {
-        if (message instanceof AppendEntriesRequestProto append) {
-            own.beforeAppend(append);
-        } else if (message instanceof InstallSnapshotRequestProto install) {
-            own.term().heard(install.getLeaderTerm());
+    /** Makes durable what the reply promises. Returns false if the disk is too slow or has failed; the leader then sends its entries again. */
+    private boolean makeDurable(Object answer) {
+        if (!own.takesPart()) {
+            return false;
         }
-    }
-
-    /** Makes durable what the reply promises. Returns false if the disk is too slow; the leader then sends its entries again. */
-    private boolean makeDurable(Object answer, boolean preVote) {
-        own.takesPart();
-        if (answer instanceof RequestVoteReplyProto vote) {
-            if (preVote) {
-                own.term().beforeReply(vote.getTerm()); // it binds nobody, so only the term must be durable
-            } else {
-                own.term().sync();
+        if (answer instanceof AppendEntriesReplyProto append
+                && append.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS) {
+            if (!own.awaitFlushed(append.getMatchIndex())) {
+                return false;
             }
-        } else if (answer instanceof AppendEntriesReplyProto append) {
-            own.term().beforeReply(append.getTerm());
-            if (append.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS) {
-                if (!own.awaitFlushed(append.getMatchIndex())) {
-                    return false;
-                }
-                own.note();
-            }
-        } else if (answer instanceof InstallSnapshotReplyProto install) {
-            own.term().beforeReply(install.getTerm());
+            own.note();
         }
-        return true;
+        return !(answer instanceof InstallSnapshotReplyProto) || own.noteSnapshot();
     }
 
     /** Passes messages from voters on. */
@@ -272,12 +255,12 @@ public final class QuorumGuard implements ServerInterceptor {
                         + own.reached().term();
             }
             if (!refused && why.isEmpty()) {
-                hear(message);
-                replies.toPreVote = message instanceof RequestVoteRequestProto vote && vote.getPreVote();
                 if (message instanceof AppendEntriesRequestProto append) {
                     replies.isStaging = append.getInitializing();
                     replies.previousIndex = append.getPreviousLog().getIndex();
-                    unlessClosing(() -> super.onMessage(message));
+                    if (own.beforeAppend(append)) {
+                        unlessClosing(() -> super.onMessage(message));
+                    }
                 } else {
                     super.onMessage(message);
                 }
@@ -309,7 +292,6 @@ public final class QuorumGuard implements ServerInterceptor {
 
     /** Waits for the disk before it replies. */
     private final class DurableReplies<Q, A> extends ForwardingServerCall.SimpleForwardingServerCall<Q, A> {
-        private volatile boolean toPreVote;
         private volatile boolean isStaging;
         private volatile long previousIndex;
 
@@ -322,7 +304,7 @@ public final class QuorumGuard implements ServerInterceptor {
         public void sendMessage(A reply) {
             A message = reply instanceof AppendEntriesReplyProto append ? (A) withProgress(append) : reply;
             // After an exception here, Ratis would never reply on this stream again.
-            if (makeDurable(message, toPreVote)) {
+            if (makeDurable(message)) {
                 super.sendMessage(message);
             }
         }

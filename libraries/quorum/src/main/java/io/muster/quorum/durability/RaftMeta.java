@@ -2,8 +2,10 @@ package io.muster.quorum.durability;
 
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
+import io.muster.metadata.storage.DurableFiles;
 import java.io.IOException;
 import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -18,9 +20,25 @@ import java.util.Properties;
 public record RaftMeta(long term, String votedFor) {
     public static final String FILE = "raft-meta";
 
-    /** Its contents, as Ratis reads them. */
-    public String format() {
-        return "term=" + term + "\nvotedFor=" + votedFor + "\n";
+    /** No voter has this id, so no candidate gets a vote in this term. */
+    static RaftMeta withVoteSpent(long term) {
+        return new RaftMeta(term, "unknown");
+    }
+
+    boolean hasVote() {
+        return !votedFor.isEmpty();
+    }
+
+    /** Replaces the file durably. A failed write keeps the previous one. */
+    public void write(Path current) throws IOException {
+        String text = "term=" + term + "\nvotedFor=" + votedFor + "\n";
+        DurableFiles.write(current.resolve(FILE), text.getBytes(StandardCharsets.ISO_8859_1));
+    }
+
+    /** True for the file that a failed write by Ratis leaves. */
+    static boolean isEmpty(Path current) throws IOException {
+        Path file = current.resolve(FILE);
+        return Files.exists(file) && Files.size(file) == 0;
     }
 
     /**

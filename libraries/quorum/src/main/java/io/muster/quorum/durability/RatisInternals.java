@@ -12,6 +12,7 @@ import static io.muster.quorum.wire.RatisReflection.write;
 import static java.util.Objects.requireNonNull;
 
 import io.muster.error.MusterException;
+import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.List;
@@ -21,8 +22,10 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
@@ -34,7 +37,12 @@ import org.apache.ratis.server.impl.ServerImplUtils;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.server.storage.RaftStorageMetadata;
+import org.apache.ratis.server.storage.RaftStorageMetadataFile;
 import org.apache.ratis.util.LifeCycle;
+import org.apache.ratis.util.MemoizedSupplier;
 import org.apache.ratis.util.TimeDuration;
 import org.apache.ratis.util.Timestamp;
 import org.jspecify.annotations.Nullable;
@@ -61,11 +69,9 @@ final class RatisInternals {
             AtomicBoolean.class);
     private final Method setLeader = method(stateType, "setLeader", RaftPeerId.class, Object.class);
     private final Method setRaftConf = method(stateType, "setRaftConf", RaftConfiguration.class);
-    private final Method writeConfiguration = method(stateType, "writeRaftConfiguration", LogEntryProto.class);
     private final Method getLastEntry = method(stateType, "getLastEntry");
     private final Method updateCommitIndex =
             method(stateType, "updateCommitIndex", long.class, long.class, boolean.class);
-    private final Method persistMetadata = method(stateType, "persistMetadata");
     private final Method newCandidate = method(candidateType, "get", serverType);
     private final Method initElection = method(candidateType, "initElection", type("LeaderElection$Phase"));
     private final Method requestVote = method(candidateType, "requestVote", RequestVoteRequestProto.class);
@@ -82,6 +88,9 @@ final class RatisInternals {
     private final Field followerReason = field(followerType, "reason");
     private final Field electionEnd = field(electionType, "stopped");
     private final Field votedFor = field(stateType, "votedFor");
+    private final Field currentTerm = field(stateType, "currentTerm");
+    private final Field logSupplier = field(stateType, "log");
+    private final Field logStorage = field(SegmentedRaftLog.class, "storage");
     private final Field electionVoters = field(type("LeaderElection$ConfAndTerm"), "conf");
     private final Field leaderLog = field(type("LeaderStateImpl"), "raftLog");
     private final Field oldVoters = field(type("RaftConfigurationImpl"), "oldConf");
@@ -115,6 +124,43 @@ final class RatisInternals {
 
     RaftServer.Division division() {
         return division;
+    }
+
+    /** Makes Ratis store its term and vote in {@code file}. Must be called before the division starts, which opens the log. */
+    void storeTermIn(RaftStorageMetadataFile file) {
+        Object reverting = proxy(RaftStorageMetadataFile.class, (unused, method, args) -> {
+            try {
+                return forward(method, file, args);
+            } catch (IOException e) {
+                revertTo(file.getMetadata());
+                throw e;
+            }
+        });
+        Supplier<?> opening = (Supplier<?>) requireNonNull(read(logSupplier, state));
+        write(logSupplier, state, MemoizedSupplier.valueOf(() -> {
+            Object log = requireNonNull(opening.get());
+            Object storage = requireNonNull(read(logStorage, log));
+            write(
+                    logStorage,
+                    log,
+                    proxy(
+                            RaftStorage.class,
+                            (unused, method, args) -> method.getReturnType() == RaftStorageMetadataFile.class
+                                    ? reverting
+                                    : forward(method, storage, args)));
+            return log;
+        }));
+    }
+
+    /** Ratis changes its term and vote before it stores them, and would act on them with the next message although the write failed. */
+    private void revertTo(RaftStorageMetadata stored) {
+        synchronized (division) {
+            ((AtomicLong) requireNonNull(read(currentTerm, state))).set(stored.getTerm());
+            write(votedFor, state, stored.getVotedFor());
+            if (division.getInfo().isCandidate()) {
+                becomeFollower(stored.getTerm()); // a candidate whose election has failed never starts another
+            }
+        }
     }
 
     /** Starts answering vote requests and starts the election timer, unless Ratis has done so. */
@@ -242,11 +288,16 @@ final class RatisInternals {
         return (RaftPeerId) read(votedFor, state);
     }
 
-    /** Becomes a follower in {@code term}, and stores the term and the vote. */
-    void vote(RaftPeerId candidate, long term) {
+    /** Becomes a follower in {@code term}, and stores the term and the vote. Returns false, and keeps the previous ones, if that fails. */
+    boolean vote(RaftPeerId candidate, long term) {
         becomeFollower(term);
         write(votedFor, state, candidate);
-        call(persistMetadata, state);
+        try {
+            division.getRaftLog().persistMetadata(RaftStorageMetadata.valueOf(term, candidate));
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     /** Raises the commit index towards {@code index}, as a leader's message does, and returns the result. */
@@ -264,11 +315,6 @@ final class RatisInternals {
         synchronized (configurationManager) {
             return List.copyOf(configurations.tailMap(index, false).values());
         }
-    }
-
-    /** Replaces the stored configuration. */
-    void storeConfiguration(LogEntryProto entry) {
-        call(writeConfiguration, state, entry);
     }
 
     /** Adds a configuration unless one with its index is known. The one with the highest index is in effect. */

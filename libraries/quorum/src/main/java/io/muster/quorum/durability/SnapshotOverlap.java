@@ -2,9 +2,12 @@ package io.muster.quorum.durability;
 
 import static java.util.Objects.requireNonNull;
 
+import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -23,6 +26,7 @@ final class SnapshotOverlap {
     private final RaftServer.Division division;
     private final OwnProgress own;
     private @Nullable TermIndex arriving;
+    private boolean isInstalling;
 
     SnapshotOverlap(RatisInternals ratis, OwnProgress own) {
         this.ratis = ratis;
@@ -43,18 +47,32 @@ final class SnapshotOverlap {
     /**
      * The log conflicts with the snapshot, or is shorter. Entries from the snapshot's last index on can never be committed. Earlier ones
      * may be, so they stay until Ratis has installed the snapshot.
+     *
+     * @param configuration that of the snapshot. Ratis stores it only afterwards, so a crash could leave the snapshot with an older one
      */
-    void beforeInstallation() {
+    void beforeInstallation(Optional<LogEntryProto> configuration) {
         TermIndex last = requireNonNull(arriving);
         RaftLog log = division.getRaftLog();
-        long term = division.getInfo().getCurrentTerm();
-        own.willEndAt(last, term); // the log may end in a later term
+        isInstalling = true;
+        own.write(() -> own.willEndAt(log, last)); // the log may end in a later term
         if (log.getTermIndex(last.getIndex()) != null) {
-            own.willEndAt(log.getTermIndex(last.getIndex() - 1), term);
+            own.write(() -> own.willEndAt(log, log.getTermIndex(last.getIndex() - 1)));
             CompletableFuture<Long> truncation = log.truncate(last.getIndex());
             await(truncation::isDone);
             var unused = truncation.join();
+            own.write(own.truncations()::checkExecuted);
         }
+        configuration.ifPresent(own::storeConfiguration);
+    }
+
+    /** After an installation that failed halfway, Ratis accepts neither entries nor another snapshot. A restart repairs the files. */
+    void afterMessage() {
+        if (isInstalling
+                && division.getRaftLog().getSnapshotIndex()
+                        < requireNonNull(arriving).getIndex()) {
+            own.fail(new IOException("a snapshot from the leader could not be installed"));
+        }
+        isInstalling = false;
     }
 
     private void await(BooleanSupplier condition) {

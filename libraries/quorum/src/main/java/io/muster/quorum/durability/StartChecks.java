@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.RaftPeer;
-import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 
 /**
  * Checks the Raft files before Ratis opens them: they must still hold everything that this disk is known to have held.
@@ -37,12 +36,8 @@ public final class StartChecks {
                 .resolve("current");
     }
 
-    static Path configuration(StorageDirectory storage) {
-        return current(storage).resolve(CONFIGURATION);
-    }
-
     /**
-     * Returns the position that the files reach.
+     * Returns the position to report to other voters. What {@link StartRepairs} can repair passes, and counts as repaired.
      *
      * @throws MusterException FAILED_PRECONDITION or CORRUPT, with what is wrong and how to recover
      */
@@ -57,11 +52,22 @@ public final class StartChecks {
         }
     }
 
+    /** False if a release before 0.4.0 ran last on this disk, and may have truncated the log without a record. */
+    public static boolean recordsTruncations(StorageDirectory storage) {
+        try {
+            return CommittedMark.read(storage.committedMark()).recorded();
+        } catch (IOException e) {
+            return false; // the check of the files says so
+        }
+    }
+
     /** The Raft term on this disk; 0 if there is none, or it cannot be read. */
     public static long term(StorageDirectory storage) {
         try {
-            return RaftMeta.read(current(storage)).map(RaftMeta::term).orElse(0L);
-        } catch (MusterException damaged) {
+            return meta(storage, CommittedMark.read(storage.committedMark()), 0)
+                    .map(RaftMeta::term)
+                    .orElse(0L);
+        } catch (IOException | MusterException damaged) {
             return 0; // the check of the files says so
         }
     }
@@ -81,28 +87,28 @@ public final class StartChecks {
 
     /** The last applied configuration, which may be a joint one; an empty entry if there is none on this disk. */
     public static LogEntryProto lastConfiguration(StorageDirectory storage) {
-        Path file = configuration(storage);
         try {
-            return Files.exists(file)
-                    ? LogEntryProto.parseFrom(Files.readAllBytes(file))
-                    : LogEntryProto.getDefaultInstance();
-        } catch (InvalidProtocolBufferException damaged) {
-            return LogEntryProto.getDefaultInstance(); // the check of the files says so
+            return StoredConfiguration.read(StoredConfiguration.readable(storage));
         } catch (IOException e) {
-            throw corrupt(
-                    storage, "The file " + file + ", which lists the voters of the quorum, cannot be read (" + e + ")");
+            throw corrupt(storage, aboutConfiguration(storage, "cannot be read (" + e + ")"));
         }
     }
 
-    private static void checkConfiguration(StorageDirectory storage, CommittedMark.Content mark, boolean snapshots) {
-        Path file = configuration(storage);
+    private static void checkConfiguration(StorageDirectory storage, CommittedMark.Content mark, boolean snapshots)
+            throws IOException {
+        Path file = StoredConfiguration.readable(storage);
         if (!Files.exists(file)) {
             if (mark.configured() || snapshots) {
-                throw corrupt(storage, "The file " + file + ", which lists the voters of the quorum, is missing");
+                throw corrupt(storage, aboutConfiguration(storage, "is missing or empty"));
             }
         } else if (votersOnDisk(storage).isEmpty()) {
-            throw corrupt(storage, "The file " + file + ", which lists the voters of the quorum, is damaged");
+            throw corrupt(storage, aboutConfiguration(storage, "is damaged"));
         }
+    }
+
+    private static String aboutConfiguration(StorageDirectory storage, String what) {
+        return "The file " + current(storage).resolve(CONFIGURATION) + ", which lists the voters of the quorum, "
+                + what;
     }
 
     private static VoterPosition checkFiles(StorageDirectory storage) throws IOException {
@@ -115,7 +121,8 @@ public final class StartChecks {
                             + " is missing. " + wayBack(storage));
         }
         CommittedMark.Content mark = CommittedMark.read(storage.committedMark());
-        Optional<RaftMeta> meta = meta(storage);
+        RatisLogReader.Last last = RatisLogReader.last(raft);
+        Optional<RaftMeta> meta = meta(storage, mark, last.term());
         List<RaftFiles.Snapshot> snapshots = RaftFiles.snapshots(raft);
         boolean used = !blank || !mark.equals(CommittedMark.Content.NOTHING);
         if (meta.isEmpty() && used) {
@@ -127,14 +134,18 @@ public final class StartChecks {
                             + ": part of the directory is lost");
         }
         checkConfiguration(storage, mark, !snapshots.isEmpty());
-        RatisLogReader.Last last = RatisLogReader.last(raft);
         var reached = new VoterPosition(meta.map(RaftMeta::term).orElse(0L), last.term(), last.index());
         checkTail(storage, mark, reached);
         checkTerm(storage, mark, meta, reached);
-        return reached;
+        return TruncationRecord.read(storage).excuse(reached);
     }
 
-    private static Optional<RaftMeta> meta(StorageDirectory storage) {
+    /** The mark has every term that this voter has acted on, but not whom it voted for. */
+    private static Optional<RaftMeta> meta(StorageDirectory storage, CommittedMark.Content mark, long termOfLog)
+            throws IOException {
+        if (mark.reached().term() > 0 && RaftMeta.isEmpty(current(storage))) {
+            return Optional.of(RaftMeta.withVoteSpent(Math.max(mark.reached().term(), termOfLog)));
+        }
         try {
             return RaftMeta.read(current(storage));
         } catch (MusterException e) {
@@ -142,7 +153,14 @@ public final class StartChecks {
         }
     }
 
-    private static void checkTail(StorageDirectory storage, CommittedMark.Content mark, VoterPosition reached) {
+    private static void checkTail(StorageDirectory storage, CommittedMark.Content mark, VoterPosition reached)
+            throws IOException {
+        if (mark.equals(CommittedMark.Content.NOTHING) && RatisLogReader.endsUnfinished(storage.raftDirectory())) {
+            throw corrupt(
+                    storage,
+                    "The last entry of the Raft log in " + storage.raftDirectory() + " is incomplete, and "
+                            + storage.committedMark() + ", which shows whether it was acknowledged, cannot be read");
+        }
         boolean cut = mark.hasNoTerm()
                 ? reached.lastIndex() < mark.reached().lastIndex()
                 : reached.logEndsBefore(mark.reached());
@@ -172,7 +190,7 @@ public final class StartChecks {
         }
         boolean voteLost = reached.term() == mark.reached().term()
                 && mark.voted()
-                && meta.filter(known -> known.votedFor().isEmpty()).isPresent();
+                && meta.filter(known -> !known.hasVote()).isPresent();
         if (voteLost) {
             throw corrupt(
                     storage,

@@ -1,5 +1,6 @@
 package io.muster.quorum.durability;
 
+import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.LongSupplier;
@@ -40,6 +41,13 @@ public final class Truncations implements StateMachine.DataApi {
     /** A snapshot is about to replace the log, and Ratis discards the truncations that are still queued. */
     public synchronized void discardQueued() {
         executed = requested;
+    }
+
+    /** Call it when the last truncation has completed. Ratis ignores an I/O error in one, and reports success. */
+    synchronized void checkExecuted() throws IOException {
+        if (executed < requested) {
+            throw new IOException("the Raft log could not be truncated");
+        }
     }
 
     private synchronized void executed(long number) {

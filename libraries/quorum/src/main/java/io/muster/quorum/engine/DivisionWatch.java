@@ -36,7 +36,6 @@ final class DivisionWatch {
                 return;
             }
             own.note();
-            own.noteConfiguration();
         } catch (RuntimeException e) {
             LOG.warn("Check of the Raft division failed, will retry: {}", e.toString());
         }

@@ -13,13 +13,14 @@ import io.muster.metadata.log.LogListener;
 import io.muster.metadata.log.Replica;
 import io.muster.metadata.snapshot.SnapshotFile;
 import io.muster.quorum.durability.MembershipRules;
-import io.muster.quorum.durability.Truncations;
+import io.muster.quorum.durability.OwnProgress;
 import io.muster.quorum.files.DiskFailure;
 import io.muster.quorum.files.WayBack;
 import io.muster.quorum.wire.ProtobufBridge;
 import io.muster.quorum.wire.QuorumMembers;
 import io.muster.quorum.wire.RatisIds;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -70,7 +71,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     private final SnapshotWriter snapshots;
     private final LogCompaction compaction;
     private final LeadershipNotices leadership;
-    private final Truncations truncations;
+    private final OwnProgress own;
     private final VoterViews views;
 
     /** The configuration that was stored with the snapshot to load next. */
@@ -100,7 +101,7 @@ final class MetadataStateMachine extends BaseStateMachine {
             QuorumMembers members,
             MembershipRules rules,
             Executor snapshotThread,
-            Truncations truncations,
+            OwnProgress own,
             VoterViews views,
             LongConsumer onCommitted,
             Runnable onApplied) {
@@ -113,7 +114,7 @@ final class MetadataStateMachine extends BaseStateMachine {
         this.wasMember = members.isCommittedVoter();
         this.snapshots = new SnapshotWriter(store, failure, snapshotThread);
         this.leadership = new LeadershipNotices(listener);
-        this.truncations = truncations;
+        this.own = own;
         this.views = views;
         this.snapshotConfiguration = members.committed().orElse(null);
         this.onCommitted = onCommitted;
@@ -149,20 +150,20 @@ final class MetadataStateMachine extends BaseStateMachine {
 
     @Override
     public DataApi data() {
-        return truncations;
+        return own.truncations();
     }
 
     @Override
     public void pause() {
         rules.beforeInstallation();
         getLifeCycle().transition(LifeCycle.State.PAUSING);
-        truncations.discardQueued();
+        own.truncations().discardQueued();
         snapshotConfiguration = rules.snapshotConfiguration().orElse(null);
-        rules.storeSnapshotConfiguration();
         try {
             store.syncReceived();
         } catch (IOException e) {
             failure.report("A snapshot from the leader cannot be written (" + e + "); check the disk.", e);
+            throw new UncheckedIOException(e);
         }
         getLifeCycle().transition(LifeCycle.State.PAUSED);
     }
@@ -292,6 +293,11 @@ final class MetadataStateMachine extends BaseStateMachine {
 
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
+        own.verifyConfiguration(LogEntryProto.newBuilder()
+                .setTerm(term)
+                .setIndex(index)
+                .setConfigurationEntry(configuration)
+                .build());
         if (rules.snapshotConfiguration().isEmpty()) {
             views.configurationApplied(TermIndex.valueOf(term, index), configuration);
         }

@@ -27,11 +27,12 @@ import io.muster.quorum.VoterPosition;
 import io.muster.quorum.durability.MembershipRules;
 import io.muster.quorum.durability.OwnProgress;
 import io.muster.quorum.durability.StartChecks;
+import io.muster.quorum.durability.StartRepairs;
 import io.muster.quorum.files.DiskFailure;
 import io.muster.quorum.files.HistoryArchive;
-import io.muster.quorum.files.InterruptedInstall;
 import io.muster.quorum.files.RaftFiles;
 import io.muster.quorum.files.RatisLogReader;
+import io.muster.quorum.files.ReplacedFiles;
 import io.muster.quorum.files.VoterMilestones;
 import io.muster.quorum.leadership.CommitTeller;
 import io.muster.quorum.leadership.DiskHandover;
@@ -133,6 +134,7 @@ public final class RatisMetadataLog implements MetadataLog {
      */
     public RatisMetadataLog(
             QuorumSettings settings, StorageDirectory storage, TransportSecurity security, HistoryRetention retention) {
+        ReplacedFiles.finishMove(storage);
         this.settings = settings;
         this.retention = retention;
         this.security = security;
@@ -268,8 +270,7 @@ public final class RatisMetadataLog implements MetadataLog {
         DivisionWatch watch;
         PeerConnections connections;
         try {
-            StartChecks.check(storage);
-            InterruptedInstall.repair(storage.raftDirectory());
+            StartRepairs.checkAndRepair(storage);
             var own = new OwnProgress(storage, this::noteFirstReply, error -> end.reportDisk(storage.path(), error));
             progress = own;
             var teller = new CommitTeller(settings.appendIntervalMs(), members::committed);
@@ -282,7 +283,7 @@ public final class RatisMetadataLog implements MetadataLog {
                     members,
                     rules,
                     snapshotThread,
-                    own.truncations(),
+                    own,
                     views,
                     this::noteCommitted,
                     () -> {

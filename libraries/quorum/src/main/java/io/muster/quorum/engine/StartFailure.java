@@ -6,6 +6,7 @@ import io.muster.metadata.storage.StorageDirectory;
 import io.muster.quorum.QuorumSettings;
 import io.muster.quorum.files.DiskFailure;
 import io.muster.quorum.files.WayBack;
+import java.io.IOException;
 import java.net.BindException;
 import java.util.concurrent.CompletionException;
 
@@ -54,7 +55,8 @@ final class StartFailure {
         }
         return new MusterException(
                 ErrorCode.FAILED_PRECONDITION,
-                "The quorum log in " + storage.raftDirectory() + " cannot start: " + root + ".",
+                "The quorum log in " + storage.raftDirectory() + " cannot start: " + root + "."
+                        + (root instanceof IOException ? " Check the disk, then start the node." : ""),
                 error);
     }
 }

@@ -98,7 +98,6 @@ final class VoterServer implements AutoCloseable {
         teller.giveTo(parameters);
         RaftProperties properties = RatisProperties.of(settings, storage.raftDirectory());
         RaftConfigKeys.Rpc.setType(properties, new CommitTeller.Transport());
-        own.coverVotes(group.getGroupId().toByteString(), self.toByteString());
         RaftServer server = RaftServer.newBuilder()
                 .setServerId(self)
                 .setGroup(group)

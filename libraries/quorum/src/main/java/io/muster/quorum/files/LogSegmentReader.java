@@ -5,7 +5,6 @@ import io.muster.error.MusterException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -26,16 +25,20 @@ import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 final class LogSegmentReader {
     private static final byte[] MAGIC = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
     private static final int CRC_BYTES = 4;
+    private static final int VARINT_BYTES_MAX = 10;
+    private static final int TERM_TAG = LogEntryProto.TERM_FIELD_NUMBER << 3;
+    private static final int INDEX_TAG = LogEntryProto.INDEX_FIELD_NUMBER << 3;
 
     private LogSegmentReader() {}
 
-    /** How a segment ended. */
-    enum End {
-        /** After a complete last entry. */
-        WHOLE,
-        /** Within an entry that was only partly written; possible only in an open segment. */
-        UNFINISHED
-    }
+    /**
+     * How a segment ended.
+     *
+     * @param entries the number of complete entries
+     * @param bytes the length of the header and those entries
+     * @param isUnfinished true if an entry follows that was only partly written; possible only in an open segment
+     */
+    record End(int entries, int bytes, boolean isUnfinished) {}
 
     static boolean isEmpty(Path file) {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
@@ -59,43 +62,65 @@ final class LogSegmentReader {
     static End read(FileChannel channel, Path file, boolean open, Consumer<LogEntryProto> out) throws IOException {
         byte[] bytes = readAll(channel);
         int end = lastNonZero(bytes) + 1;
-        if (end == 0) {
-            return End.WHOLE;
-        }
-        if (end < MAGIC.length && open && Arrays.equals(bytes, 0, end, MAGIC, 0, end)) {
-            return End.UNFINISHED;
+        if (end == 0 || (end < MAGIC.length && open && Arrays.equals(bytes, 0, end, MAGIC, 0, end))) {
+            return new End(0, 0, end > 0);
         }
         if (bytes.length < MAGIC.length || !Arrays.equals(bytes, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) {
             throw damaged(file, 0, "has no valid Raft log segment header");
         }
         int position = MAGIC.length;
-        while (position < end) {
+        int entries = 0;
+        for (; position < end; entries++) {
             long frame = frame(bytes, position);
-            int headLength = (int) (frame >>> 32);
-            int bodyLength = (int) frame;
-            long next = (long) position + headLength + bodyLength + CRC_BYTES;
-            boolean reachesEnd = next >= end;
-            if (headLength == 0 || bodyLength <= 0 || next > bytes.length) {
-                if (open && (reachesEnd || headLength == 0)) {
-                    return End.UNFINISHED;
+            boolean fits = fits(bytes, position, frame);
+            if (!fits || !hasRightChecksum(bytes, position, frame)) {
+                if (open && !hasEntryAfter(bytes, position, end)) {
+                    return new End(entries, position, true);
                 }
-                throw damaged(file, position, "contains an entry with an invalid length");
+                throw damaged(
+                        file, position, "contains an entry with " + (fits ? "a wrong checksum" : "an invalid length"));
             }
-            CRC32C crc = new CRC32C();
-            crc.update(bytes, position, headLength + bodyLength);
-            int expected = ByteBuffer.wrap(bytes, (int) next - CRC_BYTES, CRC_BYTES)
-                    .order(ByteOrder.BIG_ENDIAN)
-                    .getInt();
-            if (expected != (int) crc.getValue()) {
-                if (open && reachesEnd) {
-                    return End.UNFINISHED;
-                }
-                throw damaged(file, position, "contains an entry with a wrong checksum");
-            }
-            out.accept(parse(bytes, position + headLength, bodyLength, file));
-            position = (int) next;
+            out.accept(parse(bytes, position + headLength(frame), (int) frame, file));
+            position += headLength(frame) + (int) frame + CRC_BYTES;
         }
-        return End.WHOLE;
+        return new End(entries, position, false);
+    }
+
+    private static boolean fits(byte[] bytes, int position, long frame) {
+        return (int) frame > 0 && (long) position + headLength(frame) + (int) frame + CRC_BYTES <= bytes.length;
+    }
+
+    private static boolean hasRightChecksum(byte[] bytes, int position, long frame) {
+        int length = headLength(frame) + (int) frame;
+        CRC32C crc = new CRC32C();
+        crc.update(bytes, position, length);
+        return ByteBuffer.wrap(bytes).getInt(position + length) == (int) crc.getValue();
+    }
+
+    /** A damaged length can point anywhere, so every later position is tried. */
+    private static boolean hasEntryAfter(byte[] bytes, int damaged, int end) {
+        for (int position = damaged + 1; position < end; position++) {
+            long frame = frame(bytes, position);
+            if (fits(bytes, position, frame)
+                    && beginsWithTermAndIndex(bytes, position + headLength(frame))
+                    && hasRightChecksum(bytes, position, frame)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Spares nearly all positions the checksum, which may cover megabytes. */
+    private static boolean beginsWithTermAndIndex(byte[] bytes, int body) {
+        int next = body + 1;
+        while (next < bytes.length && next - body < VARINT_BYTES_MAX && bytes[next] < 0) {
+            next++;
+        }
+        return bytes[body] == TERM_TAG && next + 1 < bytes.length && bytes[next + 1] == INDEX_TAG;
+    }
+
+    private static int headLength(long frame) {
+        return (int) (frame >>> 32);
     }
 
     private static LogEntryProto parse(byte[] bytes, int offset, int length, Path file) {

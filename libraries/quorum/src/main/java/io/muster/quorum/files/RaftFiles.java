@@ -53,6 +53,10 @@ public final class RaftFiles {
         return found;
     }
 
+    static String closedName(long firstIndex, long lastIndex) {
+        return "log_" + firstIndex + "-" + lastIndex;
+    }
+
     /** Snapshots of every group in order of index, oldest first. */
     public static List<Snapshot> snapshots(Path raftDirectory) {
         List<Snapshot> found = new ArrayList<>();

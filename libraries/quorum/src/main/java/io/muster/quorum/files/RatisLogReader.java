@@ -147,7 +147,7 @@ public final class RatisLogReader {
             LogSegmentReader.End end = open.read(
                     segment.file(), channel -> LogSegmentReader.read(channel, segment.file(), segment.open(), sink));
             expected = sink.next;
-            if (end == LogSegmentReader.End.UNFINISHED) {
+            if (end.isUnfinished()) {
                 out.accept(new Item.UnfinishedTail(segment.file()));
             }
         }
@@ -202,6 +202,19 @@ public final class RatisLogReader {
         }
         Last entry = lastEntry(raftDirectory);
         return entry.index() > last.index() ? entry : last;
+    }
+
+    /** True if the last segment ends with an entry that was only partly written. */
+    public static boolean endsUnfinished(Path raftDirectory) throws IOException {
+        try (OpenLog open = OpenLog.ofSegments(raftDirectory)) {
+            if (open.segments().isEmpty()) {
+                return false;
+            }
+            RaftFiles.Segment last = open.segments().get(open.segments().size() - 1);
+            LogSegmentReader.End end =
+                    LogSegmentReader.read(open.channel(last.file()), last.file(), last.open(), entry -> {});
+            return end.isUnfinished() && end.bytes() > 0;
+        }
     }
 
     /** The last entry of the segments, whatever the snapshots hold; its index is -1 if there is none. */

@@ -14,7 +14,6 @@ import io.muster.quorum.files.DiskFailure;
 import io.muster.quorum.files.VoterMilestones;
 import io.muster.quorum.wire.RatisIds;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
@@ -73,9 +72,7 @@ public final class NewQuorum {
     /** As Ratis writes them: term and vote, and the configuration. */
     private static void writeCurrent(Path directory, RaftPeer self, long lastTerm, long index) throws IOException {
         DurableFiles.createDirectories(directory);
-        DurableFiles.write(
-                directory.resolve(RaftMeta.FILE),
-                new RaftMeta(lastTerm + TERMS, "").format().getBytes(StandardCharsets.ISO_8859_1));
+        new RaftMeta(lastTerm + TERMS, "").write(directory);
         LogEntryProto configuration = LogEntryProto.newBuilder()
                 .setTerm(lastTerm)
                 .setIndex(index)

@@ -72,6 +72,8 @@ public final class QuorumMembers {
     public void joinAs(RaftPeerId id) {
         self = id;
         known = List.of();
+        committed = null;
+        settled = new Settled(-1, List.of());
     }
 
     /** The last applied configuration, which may be a joint one. */

@@ -9,6 +9,7 @@ import io.muster.quorum.NewestVoters;
 import io.muster.quorum.VoterPosition;
 import io.muster.quorum.admission.PeerLog.Flag;
 import io.muster.quorum.admission.StartingVoter.Stage;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -135,7 +136,7 @@ class StartDecisionTest {
 
     @Test
     void theRecordOfAnInterruptedRejoinShowsThatAVoterIsNotLate() {
-        VoterClaim rejoining = new VoterClaim(1, "c", "second", 2, "r", FAR, "1-a", 0);
+        VoterClaim rejoining = new VoterClaim(1, "c", "second", 2, "r", FAR, "1-a", 0, true);
         assertThat(judge(blank(THREE), knows(2, rejoining), knows(3, rejoining)))
                 .isEqualTo(new Verdict.Join(0));
     }
@@ -283,6 +284,54 @@ class StartDecisionTest {
         assertThat(judge(claim("d1", 8, new VoterPosition(6, 5, 90)), false, knows(3, known)))
                 .as("a later leader cut it, and the process ended before the rest came")
                 .isInstanceOf(Verdict.Admit.class);
+    }
+
+    @Test
+    void aLaterTermExcusesNoShorterLogOfAVoterThatRecordsItsTruncations() {
+        VoterClaim shorter = new VoterClaim(1, "c", "d1", 8, "r", new VoterPosition(6, 5, 90), "1", 0, true);
+        assertRefused(judge(shorter, false, knows(3, claim("d1", 7, FAR))), "index 100 of term 5");
+    }
+
+    /** A witness whose voters have {@code successor} in place of voter 1. */
+    private static PeerLog replacedBy(VoterSeat successor, VoterClaim seen) {
+        List<VoterSeat> seats = new ArrayList<>(TestPeers.seats(Set.of(2, 3)));
+        seats.add(successor);
+        return TestPeers.withLogId(TestPeers.running(2, "c", seats, 9), LOG_ID).withSeen(Optional.of(seen));
+    }
+
+    @Test
+    void aReplacedDirectoryRejoinsOnlyBesideALeaderAndWithoutItsSuccessor() {
+        StartingVoter self = returning(claim("d1", 8, FAR), false);
+        PeerLog witness = replacedBy(new VoterSeat("1-a", 1, "h:1"), claim("d1", 7, FAR));
+        PeerLog successor = new PeerLog(1, "c", "newer", witness.log(), witness.state(), Optional.empty());
+
+        assertThat(judge(self, witness)).isInstanceOf(Verdict.Rejoin.class);
+        assertThat(new StartDecision(self, List.of(witness), Survey.NONE).mustBeAdded())
+                .as("it is no witness meanwhile")
+                .isTrue();
+        assertWaits(judge(self, TestPeers.withState(witness, THREE, Flag.ADMITTED)), "majority of the voters");
+        assertWaits(
+                new StartDecision(self, List.of(witness), new Survey(List.of(successor), List.of())).verdict(),
+                "stop one of the two");
+        assertThat(StartDecision.whileRunning(self, List.of(witness))).containsInstanceOf(Verdict.Removed.class);
+        assertThat(judge(blank(THREE), witness))
+                .as("after a crash that followed the move of its files")
+                .isEqualTo(new Verdict.Join(0));
+    }
+
+    @Test
+    void aStaleRemovedOrForeignDirectoryDoesNotRejoin() {
+        StartingVoter self = returning(claim("d1", 8, FAR), false);
+        VoterSeat successor = new VoterSeat("1-a", 1, "h:1");
+        VoterClaim seen = claim("d1", 7, FAR);
+
+        for (PeerLog witness : List.of(
+                replacedBy(successor, claim("d1", 9, FAR)),
+                replacedBy(new VoterSeat("1-a", 1, "elsewhere:1"), seen),
+                replacedBy(new VoterSeat("4-a", 4, "h:1"), seen))) {
+            assertThat(judge(self, witness)).isInstanceOf(Verdict.Removed.class);
+        }
+        assertWaits(judge(self, TestPeers.withLogId(replacedBy(successor, seen), 99)), "another quorum");
     }
 
     @Test

@@ -110,7 +110,8 @@ final class StartWorld {
                     run,
                     reached,
                     raftId,
-                    log.id());
+                    log.id(),
+                    true);
         }
 
         String raftId() {

@@ -258,7 +258,7 @@ class VoterAdmissionTest {
         start(1).await(5);
         stop(1);
         for (int witness : List.of(2, 3)) {
-            var rejoining = new VoterClaim(1, CLUSTER, "second", 2, "r", FAR, "1-a", 0);
+            var rejoining = new VoterClaim(1, CLUSTER, "second", 2, "r", FAR, "1-a", 0, true);
             voter(witness).answer(voter(witness).answer(), rejoining, true, node -> Optional.empty());
             start(witness);
         }

@@ -12,8 +12,6 @@ import ch.qos.logback.core.read.ListAppender;
 import io.muster.quorum.engine.QuorumHarness;
 import io.muster.quorum.engine.QuorumHarness.Node;
 import io.muster.quorum.wire.RatisIds;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -21,7 +19,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.GroupListRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
@@ -42,7 +39,6 @@ import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
-import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -188,27 +184,6 @@ class QuorumGuardTest {
         }
     }
 
-    @Test
-    @Tag("trust-7")
-    void voteRequestFailsIfTheVoteCannotBeSynced() throws Exception {
-        ByteString group = ByteString.copyFromUtf8("group");
-        ByteString peer = ByteString.copyFromUtf8("1");
-        VoteDurability.cover(group, peer, term(dir.resolve("not-there")));
-        try {
-            assertThat(ask(group, peer, true)).isFalse();
-            assertThatThrownBy(() -> ask(group, peer, false)).isInstanceOf(UncheckedIOException.class);
-            VoteDurability.cover(group, peer, term(dir));
-            assertThat(ask(group, peer, false)).isTrue();
-        } finally {
-            VoteDurability.forget(group, peer);
-        }
-        assertThat(ask(group, peer, false)).isFalse();
-    }
-
-    private DurableTerm term(Path current) throws IOException {
-        return new DurableTerm(current, new CommittedMark(dir.resolve("committed")));
-    }
-
     /** A name that leads to the wrong process must not let it acknowledge for two. */
     @Test
     @Tag("trust-6")
@@ -251,29 +226,6 @@ class QuorumGuardTest {
     }
 
     @Test
-    @Tag("trust-7")
-    void termLearnedFromALeaderIsDurableBeforeItIsAnswered() throws Exception {
-        Path current = java.nio.file.Files.createDirectories(dir.resolve("current"));
-        var mark = new CommittedMark(dir.resolve("committed"));
-        var term = new DurableTerm(current, mark);
-        java.nio.file.Files.writeString(current.resolve("raft-meta"), "term=6\nvotedFor=\n");
-        term.beforeReply(6);
-        assertThat(mark.content().reached().term()).isEqualTo(6);
-
-        // The reply to the first append of a new leader still carries the term before it.
-        term.heard(7);
-        java.nio.file.Files.writeString(current.resolve("raft-meta"), "term=7\nvotedFor=\n");
-        term.beforeReply(6);
-        assertThat(CommittedMark.read(dir.resolve("committed")).reached().term())
-                .isEqualTo(7);
-
-        java.nio.file.Files.delete(current.resolve("raft-meta"));
-        java.nio.file.Files.delete(current);
-        term.beforeReply(7); // nothing new: no sync
-        assertThatThrownBy(() -> term.beforeReply(8)).isInstanceOf(UncheckedIOException.class);
-    }
-
-    @Test
     void followersTermIsOnItsDiskAndInItsMark() throws Exception {
         try (var quorum = new QuorumHarness(dir, 3, PATIENT)) {
             Node leader = quorum.startAndElect();
@@ -285,16 +237,6 @@ class QuorumGuardTest {
                 assertThat(content.reached().lastIndex()).isGreaterThanOrEqualTo(3);
             }
         }
-    }
-
-    private static boolean ask(ByteString group, ByteString peer, boolean preVote) {
-        RequestVoteRequestProto request = RequestVoteRequestProto.newBuilder()
-                .setPreVote(preVote)
-                .setServerRequest(RaftRpcRequestProto.newBuilder()
-                        .setRequestorId(peer)
-                        .setRaftGroupId(RaftGroupIdProto.newBuilder().setId(group)))
-                .build();
-        return CodeInjectionForTesting.execute(GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST, "1", "2", request);
     }
 
     private static RequestVoteRequestProto vote(Node node, String sender, boolean preVote) {

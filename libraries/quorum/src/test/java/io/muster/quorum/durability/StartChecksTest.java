@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.muster.error.MusterException;
 import io.muster.metadata.log.AppendOutcome;
+import io.muster.metadata.storage.StorageDirectory;
 import io.muster.quorum.VoterPosition;
 import io.muster.quorum.engine.QuorumHarness;
 import io.muster.quorum.engine.QuorumHarness.Node;
@@ -16,6 +17,8 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -145,12 +148,90 @@ class StartChecksTest {
         byte[] whole = Files.readAllBytes(file);
         Files.write(file, new byte[] {(byte) 0xff, 1, 2, 3});
         assertRefused("which lists the voters of the quorum, is damaged");
-        Files.write(file, new byte[0]);
-        assertRefused("which lists the voters of the quorum, is damaged");
         Files.delete(file);
         assertRefused("which lists the voters of the quorum, is missing");
         Files.write(file, whole);
         quorum.start(1);
+    }
+
+    @Test
+    void anEmptiedConfigurationIsRestoredOnlyFromACopyThatIsUpToDate() throws Exception {
+        Path file = current.resolve("raft-meta.conf");
+        Files.write(file, new byte[0]);
+        assertThat(quorum.start(1).log.voters()).hasSize(1);
+        assertServes();
+
+        Files.write(file, new byte[0]);
+        long[] mark = CheckedLongs.read(storage.resolve("committed"));
+        mark[3] &= 3; // as release 0.3.0 writes it, which may have changed the voters
+        Files.write(storage.resolve("committed"), CheckedLongs.encode(mark));
+        assertRefused("which lists the voters of the quorum, is damaged");
+    }
+
+    private void assertServes() {
+        assertThat(quorum.awaitLeader().log.image().nextOffset()).isEqualTo(120);
+        quorum.stop(1);
+    }
+
+    @Test
+    void anEmptiedTermIsRebuiltFromTheMarkWithItsVoteSpent() throws Exception {
+        try (var mark = new CommittedMark(storage.resolve("committed"))) {
+            mark.synced(9, false);
+        }
+        Files.write(current.resolve("raft-meta"), new byte[0]);
+        try (StorageDirectory opened = StorageDirectory.open(storage, 1)) {
+            StartRepairs.checkAndRepair(opened);
+        }
+        assertThat(RaftMeta.read(current)).contains(RaftMeta.withVoteSpent(9));
+        quorum.start(1);
+        assertServes();
+
+        Files.write(current.resolve("raft-meta"), new byte[0]);
+        Files.write(storage.resolve("committed"), new byte[36]);
+        assertRefused("raft-meta cannot be read");
+    }
+
+    /** The first bytes of an entry of 1,000, in a segment that is preallocated. */
+    private Path tear() throws IOException {
+        byte[] torn = Arrays.copyOf(new byte[] {(byte) 0xe8, 7, 8, 1, 16, 121, 26, 5}, 4_096);
+        return Files.write(openSegment(), torn, StandardOpenOption.APPEND);
+    }
+
+    @Test
+    void anUnfinishedEntryBeyondTheMarkIsRemoved() throws Exception {
+        tear();
+        quorum.start(1);
+        assertServes();
+    }
+
+    @Test
+    void anUnfinishedEntryIsKeptIfTheMarkCannotBeRead() throws Exception {
+        byte[] torn = Files.readAllBytes(tear());
+        Files.delete(storage.resolve("committed"));
+        assertRefused("shows whether it was acknowledged");
+        assertThat(openSegment()).hasBinaryContent(torn);
+    }
+
+    @Test
+    void aDamagedLastEntryWithinTheMarkIsKept() throws Exception {
+        byte[] bytes = Files.readAllBytes(openSegment());
+        bytes[bytes.length - 20] ^= 1;
+        Files.write(openSegment(), bytes);
+        assertRefused("the end of the log is lost");
+        assertThat(openSegment()).hasBinaryContent(bytes);
+    }
+
+    /** After a power cut the mark may be old, so it does not protect the entries after the damage. */
+    @Test
+    void aLengthThatPointsBeyondLaterEntriesIsDamage() throws Exception {
+        try (var mark = new CommittedMark(storage.resolve("committed"))) {
+            mark.cutting(0, -1, 0);
+        }
+        byte[] bytes = Files.readAllBytes(openSegment());
+        System.arraycopy(new byte[] {-1, -1, 0x7f}, 0, bytes, 8, 3);
+        Files.write(openSegment(), bytes);
+        assertThatThrownBy(() -> quorum.start(1)).hasMessageContaining("an invalid length (at byte 8)");
+        assertThat(openSegment()).hasBinaryContent(bytes);
     }
 
     /** A leader replaces what was not committed: the crash may come before its entries are there. */

@@ -1,0 +1,43 @@
+package io.muster.quorum.durability;
+
+import io.muster.logging.SafeLogger;
+import io.muster.metadata.storage.DurableFiles;
+import io.muster.metadata.storage.StorageDirectory;
+import io.muster.quorum.VoterPosition;
+import io.muster.quorum.files.InterruptedInstall;
+import io.muster.quorum.files.SegmentRepair;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** Brings the Raft files into a state that Ratis can open, after a crash or a failed write. Each step may itself be interrupted. Stateless. */
+public final class StartRepairs {
+    private static final SafeLogger LOG = SafeLogger.of(StartRepairs.class);
+
+    private StartRepairs() {}
+
+    /**
+     * Changes nothing unless {@link StartChecks} passes.
+     *
+     * @throws io.muster.error.MusterException like {@link StartChecks#check}
+     */
+    public static void checkAndRepair(StorageDirectory storage) throws IOException {
+        VoterPosition reached = StartChecks.check(storage);
+        Path current = StartChecks.current(storage);
+        if (Files.notExists(current.resolve(RaftMeta.FILE))) {
+            // Ratis's own format would leave an empty file on a full disk.
+            DurableFiles.createDirectories(current.resolveSibling("sm"));
+            DurableFiles.createDirectories(current);
+            new RaftMeta(0, "").write(current);
+        } else if (RaftMeta.isEmpty(current)) {
+            RaftMeta.withVoteSpent(reached.term()).write(current);
+            LOG.warn(
+                    "Rebuilt {}, which a failed write had emptied. This voter casts no further vote in term {}",
+                    current.resolve(RaftMeta.FILE),
+                    reached.term());
+        }
+        StoredConfiguration.repair(storage);
+        InterruptedInstall.repair(storage.raftDirectory());
+        SegmentRepair.repair(storage.raftDirectory());
+    }
+}
