@@ -2,24 +2,18 @@ package io.muster.it.crash;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.muster.config.ports.FreePorts;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.it.lab.CrashingDisk;
 import io.muster.metadata.image.Generation;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.SplittableRandom;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,7 +63,7 @@ class CrashPointsIT {
     void nothingAcknowledgedIsLostWhereverACrashHits() throws Exception {
         // Named like those of the other runs, because its own sync is an event too.
         CrashingDisk disk = CrashingDisk.prepare(dir, dir.resolve("point-0"));
-        Remains whole = run(dir.resolve("point-0"), ports(), disk.watch());
+        Remains whole = run(dir.resolve("point-0"), FragileQuorum.freePorts(), disk.watch());
         assertThat(whole.exitCode()).isZero();
         assertThat(whole.restores()).isTrue();
         List<Point> points = points(disk.events());
@@ -119,7 +113,7 @@ class CrashPointsIT {
     }
 
     private void crash(Point point, Path files) throws Exception {
-        int[] ports = ports();
+        int[] ports = FragileQuorum.freePorts();
         Remains left = runUntil(point, files, ports, disk -> {});
         // Later ones need not come again: how often a quorum syncs depends on the moment.
         // Nor need the deletion of an open segment, which depends on when the leader changes.
@@ -141,7 +135,7 @@ class CrashPointsIT {
         // Until the first segment is closed there is no snapshot either, so every change is in an open segment.
         Point point = new Point("rename log_#-#", 1, true);
         for (int attempt = 1; attempt <= 3; attempt++) {
-            int[] ports = ports();
+            int[] ports = FragileQuorum.freePorts();
             Path files = dir.resolve("forgets-" + attempt);
             Remains left = runUntil(point, files, ports, disk -> disk.forget("log_inprogress_"));
             assertThat(left.exitCode()).isEqualTo(KILLED);
@@ -157,13 +151,9 @@ class CrashPointsIT {
     private static boolean isLossNoticed(Remains left, Path files, int[] ports) throws Exception {
         try (FragileQuorum quorum = new FragileQuorum(files, ports, offset -> {})) {
             return quorum.goOn() < left.acknowledged();
-        } catch (MusterException | CompletionException e) {
-            assertThat(e instanceof CompletionException ? e.getCause() : e)
-                    .isInstanceOfSatisfying(
-                            MusterException.class,
-                            refusal ->
-                                    assertThat(refusal.code()).isIn(ErrorCode.CORRUPT, ErrorCode.FAILED_PRECONDITION))
-                    .hasMessageContaining("docs/voter-refused.md");
+        } catch (MusterException refusal) {
+            assertThat(refusal.code()).isIn(ErrorCode.CORRUPT, ErrorCode.FAILED_PRECONDITION);
+            assertThat(refusal).hasMessageContaining("docs/voter-refused.md");
             return true;
         }
     }
@@ -184,37 +174,10 @@ class CrashPointsIT {
         return left;
     }
 
-    private static int[] ports() {
-        FreePorts ports = new FreePorts(new Random());
-        return IntStream.range(0, FragileQuorum.PORTS).map(i -> ports.next()).toArray();
-    }
-
     private static Remains run(Path files, int[] ports, Map<String, String> environment)
             throws IOException, InterruptedException {
-        Files.createDirectories(files);
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx256m",
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
-                FragileQuorum.class.getName(),
-                files.toString()));
-        IntStream.of(ports).mapToObj(Integer::toString).forEach(command::add);
-        Path printed = files.resolveSibling(files.getFileName() + ".out");
-        ProcessBuilder builder = new ProcessBuilder(command);
-        builder.environment().putAll(environment);
-        Process process = builder.redirectOutput(printed.toFile())
-                .redirectError(
-                        files.resolveSibling(files.getFileName() + ".err").toFile())
-                .start();
-        try {
-            assertThat(process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS))
-                    .as("the quorum ends")
-                    .isTrue();
-            return new Remains(process.exitValue(), Files.readAllLines(printed));
-        } finally {
-            process.destroyForcibly();
-        }
+        FragileProcess.Result result =
+                FragileProcess.run(FragileQuorum.class, files, ports, environment, LIMIT_SECONDS);
+        return new Remains(result.exitCode(), result.printed());
     }
 }

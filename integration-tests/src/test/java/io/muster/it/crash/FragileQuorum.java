@@ -1,9 +1,11 @@
 package io.muster.it.crash;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.muster.config.Voter;
+import io.muster.config.ports.FreePorts;
 import io.muster.log.v1.Batch;
 import io.muster.log.v1.ClusterRecord;
 import io.muster.log.v1.Record;
@@ -18,6 +20,7 @@ import io.muster.quorum.QuorumSettings;
 import io.muster.quorum.VoterPosition;
 import io.muster.quorum.recovery.NewQuorum;
 import io.muster.quorum.recovery.SurvivingLog;
+import io.muster.task.SharedThreads;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,10 +29,16 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,11 +51,9 @@ public final class FragileQuorum implements AutoCloseable {
     static final String RESTORES = "restores";
 
     private static final String CLUSTER = "5f0c2a3e-7f0b-4c55-9d7e-0f4a6d1b2c3d";
-    private static final List<Integer> VOTERS = List.of(1, 2, 3);
+    static final List<Integer> VOTERS = List.of(1, 2, 3);
     /** The node that a backup is restored on. */
     private static final int RESTORED = 4;
-
-    static final int PORTS = RESTORED;
 
     private static final int SNAPSHOT_EVERY = 40;
     private static final int PRESERVED = 10;
@@ -56,12 +63,21 @@ public final class FragileQuorum implements AutoCloseable {
     /** Few enough that many are synced one by one. */
     private static final int AT_ONCE = 8;
 
+    /** Different injected errors can have the same message; a voter that fails more often than this is refused for good. */
+    private static final int REPEATS_MAX = 20;
+
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private final Path root;
     private final int[] ports;
     private final LongConsumer acknowledged;
     private final Map<Integer, FragileVoter> running = new ConcurrentSkipListMap<>();
+    private final Set<Integer> wanted = new TreeSet<>();
+    private boolean restartsFailed;
+    private String lastFailure = "none";
+    private int repeats;
+    private int restarts;
+    private long acknowledgedEnd;
 
     /** @param acknowledged is told the offset of each change when it is acknowledged */
     FragileQuorum(Path root, int[] ports, LongConsumer acknowledged) {
@@ -72,18 +88,31 @@ public final class FragileQuorum implements AutoCloseable {
 
     /** @param args the directory for all files, and the ports */
     public static void main(String[] args) throws Exception {
-        int[] ports = Arrays.stream(args).skip(1).mapToInt(Integer::parseInt).toArray();
         try (FragileQuorum quorum =
-                new FragileQuorum(Path.of(args[0]), ports, offset -> System.out.println(ACKNOWLEDGED + offset))) {
+                new FragileQuorum(Path.of(args[0]), ports(args), offset -> System.out.println(ACKNOWLEDGED + offset))) {
             quorum.live();
         }
         System.exit(0);
     }
 
+    static int[] ports(String[] args) {
+        return Arrays.stream(args).skip(1).mapToInt(Integer::parseInt).toArray();
+    }
+
+    static int[] freePorts() {
+        FreePorts ports = new FreePorts(new Random());
+        return IntStream.range(0, RESTORED).map(i -> ports.next()).toArray();
+    }
+
+    /** From now on a voter that fails is started again, as by a service manager. Otherwise its failure is thrown. */
+    void restartFailedVoters() {
+        restartsFailed = true;
+    }
+
     private void live() throws Exception {
         start(VOTERS);
         append(130);
-        int follower = leader().id() % VOTERS.size() + 1;
+        int follower = follower();
         stop(follower);
         append(130);
         start(List.of(follower));
@@ -102,7 +131,7 @@ public final class FragileQuorum implements AutoCloseable {
         return root.resolve("backup");
     }
 
-    private Path directory(int id) {
+    Path directory(int id) {
         return root.resolve("node-" + id);
     }
 
@@ -110,47 +139,128 @@ public final class FragileQuorum implements AutoCloseable {
         return new HostPort("127.0.0.1", ports[id - 1]);
     }
 
-    private QuorumSettings settings(int id) {
+    private QuorumSettings settings(int bindPort) {
         List<Voter> voters =
                 VOTERS.stream().map(voter -> new Voter(voter, endpoint(voter))).toList();
-        return QuorumSettings.of(voters, "127.0.0.1", endpoint(id).port())
+        return QuorumSettings.of(voters, "127.0.0.1", bindPort)
                 .withElectionTimeoutMs(300, 600)
                 .withSnapshots(SNAPSHOT_EVERY, PRESERVED)
                 .withSegmentBytes(SEGMENT_BYTES);
     }
 
-    /** Formats what is not formatted, also where a format was interrupted, and starts these voters. */
-    private void start(List<Integer> ids) {
-        for (int id : ids) {
-            if (!StorageDirectory.isFormatted(directory(id))) {
-                StorageDirectory.format(directory(id), CLUSTER, id, false);
-            }
-            running.put(id, new FragileVoter(settings(id), directory(id), id, running::get));
+    /** Returns when the logs of these voters have started. */
+    void start(List<Integer> ids) {
+        wanted.addAll(ids);
+        awaitThat("voters " + ids + " start", () -> allWanted(FragileVoter::isStarted));
+    }
+
+    /** Opens a directory as a node does. */
+    private FragileVoter open(int id, int bindPort) {
+        if (StorageDirectory.awaitsFormatByNode(directory(id))) {
+            StorageDirectory.formatByNode(directory(id), CLUSTER, id);
         }
-        CompletableFuture.allOf(ids.stream()
-                        .map(id -> CompletableFuture.runAsync(voter(id)::start, command -> new Thread(command).start()))
-                        .toArray(CompletableFuture[]::new))
-                .orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS)
-                .join();
+        return new FragileVoter(settings(bindPort), directory(id), id, running::get);
     }
 
-    private FragileVoter voter(int id) {
-        return Objects.requireNonNull(running.get(id));
-    }
-
-    private void stop(int id) {
-        FragileVoter voter = running.remove(id);
-        if (voter != null) {
+    /** Starts the log of one voter where no other voter finds it. The caller closes it. */
+    FragileVoter openAlone(int id) {
+        FragileVoter voter = open(id, 0);
+        try {
+            voter.startAlone();
+            return voter;
+        } catch (RuntimeException e) {
             voter.close();
+            throw e;
         }
     }
 
-    private void stopAll() {
-        List.copyOf(running.keySet()).forEach(this::stop);
+    private void supervise(int id) {
+        try {
+            FragileVoter voter = running.get(id);
+            if (voter == null) {
+                voter = open(id, endpoint(id).port());
+                running.put(id, voter);
+                voter.startInBackground();
+            }
+            voter.failure().ifPresent(failure -> {
+                throw failure;
+            });
+        } catch (RuntimeException e) {
+            String failure = "voter " + id + ": " + e.getMessage();
+            repeats = failure.equals(lastFailure) ? repeats + 1 : 0;
+            if (!restartsFailed || repeats > REPEATS_MAX) {
+                throw e;
+            }
+            lastFailure = failure;
+            restarts++;
+            System.err.println("restarting " + failure);
+            Optional.ofNullable(running.remove(id)).ifPresent(FragileVoter::close);
+        }
+    }
+
+    /** The timeout starts again with each restart of a voter. */
+    private void awaitThat(String what, BooleanSupplier condition) {
+        boolean[] holds = {false};
+        while (!holds[0]) {
+            int restartsBefore = restarts;
+            await(what)
+                    .dontCatchUncaughtExceptions() // Ratis's threads end with the injected errors
+                    .pollInSameThread()
+                    .pollDelay(Duration.ZERO)
+                    .pollInterval(Duration.ofMillis(5))
+                    .atMost(PATIENCE)
+                    .until(() -> {
+                        wanted.forEach(this::supervise);
+                        holds[0] = condition.getAsBoolean();
+                        return holds[0] || restarts > restartsBefore;
+                    });
+        }
+    }
+
+    private boolean allWanted(Predicate<FragileVoter> condition) {
+        return running.keySet().equals(wanted) && running.values().stream().allMatch(condition);
+    }
+
+    void stop(int id) {
+        wanted.remove(id);
+        Optional.ofNullable(running.remove(id)).ifPresent(FragileVoter::close);
+    }
+
+    void stopAll() {
+        stopInBackground(List.copyOf(wanted)).join();
+    }
+
+    /** All at once, because Ratis takes a second to close. */
+    private CompletableFuture<Void> stopInBackground(List<Integer> ids) {
+        ids.forEach(wanted::remove);
+        return CompletableFuture.allOf(ids.stream()
+                .map(running::remove)
+                .filter(Objects::nonNull)
+                .map(voter -> CompletableFuture.runAsync(voter::close, SharedThreads.BLOCKING))
+                .toArray(CompletableFuture[]::new));
+    }
+
+    /** Stops all voters, and returns the leader, whose log ends with entries that the others lack. */
+    int strandLeader() {
+        FragileVoter leader = leader();
+        CompletableFuture<Void> others =
+                stopInBackground(wanted.stream().filter(id -> id != leader.id()).toList());
+        AppendOutcome outcome = AppendOutcome.COMMITTED;
+        while (outcome == AppendOutcome.COMMITTED) {
+            outcome = leader.append(batch(leader.image().nextOffset(), leader.epoch()))
+                    .join();
+        }
+        stop(leader.id());
+        others.join();
+        return leader.id();
+    }
+
+    int follower() {
+        return leader().id() % VOTERS.size() + 1;
     }
 
     private FragileVoter leader() {
-        await("a leader").pollInterval(Duration.ofMillis(5)).atMost(PATIENCE).until(() -> findLeader() != null);
+        awaitThat("a leader", () -> findLeader() != null);
         FragileVoter leader = findLeader();
         return leader == null ? leader() : leader;
     }
@@ -160,17 +270,21 @@ public final class FragileQuorum implements AutoCloseable {
     }
 
     /** Returns when that many changes were acknowledged. */
-    private void append(int count) throws Exception {
+    void append(int count) {
         int done = 0;
         while (done < count) {
             FragileVoter leader = leader();
             long from = leader.image().nextOffset();
+            assertThat(from).as("the leader has every acknowledged change").isGreaterThanOrEqualTo(acknowledgedEnd);
             List<CompletableFuture<AppendOutcome>> outcomes = new ArrayList<>();
             for (int i = 0; i < Math.min(AT_ONCE, count - done); i++) {
                 outcomes.add(leader.append(batch(from + i, leader.epoch())));
             }
             for (int i = 0; i < outcomes.size(); i++) {
-                if (outcomes.get(i).get(PATIENCE.toSeconds(), TimeUnit.SECONDS) == AppendOutcome.COMMITTED) {
+                CompletableFuture<AppendOutcome> outcome = outcomes.get(i);
+                awaitThat("the outcome of an append", () -> outcome.isDone() || !running.containsValue(leader));
+                if (outcome.getNow(AppendOutcome.REFUSED) == AppendOutcome.COMMITTED) {
+                    acknowledgedEnd = from + i + 1;
                     acknowledged.accept(from + i);
                     done++;
                 }
@@ -194,13 +308,16 @@ public final class FragileQuorum implements AutoCloseable {
                 .build();
     }
 
-    private void awaitTheSame() {
+    /** Also replaces the earlier directory of a voter that has joined, as the controller would. */
+    void awaitTheSame() {
         long offset = leader().image().nextOffset();
-        await("all voters reach offset " + offset)
-                .pollInterval(Duration.ofMillis(5))
-                .atMost(PATIENCE)
-                .until(() -> running.values().stream()
-                        .allMatch(voter -> voter.image().nextOffset() >= offset));
+        awaitThat("all voters reach offset " + offset, () -> {
+            FragileVoter leader = findLeader();
+            return leader != null
+                    && allWanted(voter -> voter.isStarted()
+                            && leader.seat(voter, endpoint(voter.id()).toString())
+                            && voter.image().nextOffset() >= offset);
+        });
     }
 
     /** As 'muster quorum recover' on voter 1. */
@@ -233,6 +350,7 @@ public final class FragileQuorum implements AutoCloseable {
         if (!StorageDirectory.isFormatted(directory(RESTORED))) {
             restore();
         }
+        acknowledgedEnd = 0;
         return goOn(List.of(RESTORED));
     }
 
@@ -242,7 +360,7 @@ public final class FragileQuorum implements AutoCloseable {
         }
     }
 
-    private long goOn(List<Integer> ids) throws Exception {
+    private long goOn(List<Integer> ids) {
         start(ids);
         long found = leader().image().nextOffset();
         append(AT_ONCE);

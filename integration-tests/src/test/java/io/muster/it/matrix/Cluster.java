@@ -1,5 +1,7 @@
 package io.muster.it.matrix;
 
+import static org.awaitility.Awaitility.await;
+
 import io.muster.Muster;
 import io.muster.Workloads;
 import io.muster.agent.Workload;
@@ -33,10 +35,14 @@ import java.util.stream.IntStream;
 final class Cluster implements AutoCloseable {
     static final Duration TIMEOUT = Duration.ofSeconds(60);
 
+    static final String VOLUME = "node";
+
     private final Path dir;
     private final int voters;
     private final PortBlock ports = PortBlock.claim(new Random());
     private final Map<Integer, Node> nodes = new ConcurrentSkipListMap<>();
+
+    private final Map<Integer, String> volumes = new HashMap<>();
 
     final List<Application> applications;
     final List<String> failures = new CopyOnWriteArrayList<>();
@@ -65,7 +71,10 @@ final class Cluster implements AutoCloseable {
                     .set(
                             "controller.quorum.voters",
                             eachVoter(voter -> voter + "@" + address(NodeKeys.LISTENER_PORT_DISTANCE + voter)))
-                    .set("log.dir", dir.resolve("node-" + id).toString())
+                    .set(
+                            "log.dir",
+                            dir.resolve(volumes.getOrDefault(id, VOLUME) + "-" + id)
+                                    .toString())
                     .shutdownHook(false)
                     .onFailure(exit -> failures.add("node " + id + " failed: " + exit.reason()));
             if (id > voters) {
@@ -80,6 +89,16 @@ final class Cluster implements AutoCloseable {
             node.joined(builder.join(Workloads.byResource(workloads)));
             nodes.put(id, node);
         }
+    }
+
+    /** Restarts a node on another directory, and waits until it is ready. */
+    void restartOn(String volume, int id) {
+        stop(Muster::close, id);
+        volumes.put(id, volume);
+        start(id);
+        await().atMost(TIMEOUT)
+                .until(() ->
+                        Objects.requireNonNull(nodes.get(id)).muster().health().isReady());
     }
 
     /** Stops these nodes at the same time. */

@@ -45,6 +45,11 @@ enum Event {
         return () -> {};
     }),
     KILL(Kind.UNPLANNED, cluster -> stop(cluster, Muster::kill)),
+    /** A voter starts once without its volume, and the blank directory takes its seat. */
+    LATE_MOUNT(Kind.UNPLANNED, cluster -> {
+        cluster.restartOn("blank", Event.SUBJECT);
+        return () -> cluster.restartOn(Cluster.VOLUME, Event.SUBJECT);
+    }),
     RESTART_ALL(Kind.UNPLANNED, cluster -> {
         cluster.stop(Muster::close, 1, 2, 3);
         cluster.start(1, 2, 3);
