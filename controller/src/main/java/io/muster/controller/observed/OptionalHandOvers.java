@@ -8,6 +8,7 @@ import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.ImageDelta;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.broker.Broker;
 import io.muster.rpc.v1.OptionalReleases;
 import io.muster.rpc.v1.PartitionRefs;
 import java.util.Map;
@@ -43,7 +44,7 @@ public final class OptionalHandOvers {
 
     public void follow(Applied applied) {
         CauseKind cause = applied.batch().getCause().getKind();
-        boolean isOrder = cause == CauseKind.OPERATOR || cause == CauseKind.LEAD_FAILED;
+        boolean isOrder = (cause == CauseKind.OPERATOR && !isFence(applied)) || cause == CauseKind.LEAD_FAILED;
         if (isOrder || !ordered.isEmpty()) {
             for (ImageDelta.PartitionChange change : applied.delta().partitions()) {
                 PartitionState before = change.before();
@@ -58,6 +59,12 @@ public final class OptionalHandOvers {
             }
         }
         image = applied.after();
+    }
+
+    /** A fence also changes the hand-overs of other owners, for which the fenced broker was the target or a standby. */
+    private static boolean isFence(Applied applied) {
+        return !applied.delta().brokers().isEmpty()
+                || applied.after().brokerStream().anyMatch(Broker::isFencing);
     }
 
     private static boolean movesToItsPin(MetadataImage image, PartitionState state) {

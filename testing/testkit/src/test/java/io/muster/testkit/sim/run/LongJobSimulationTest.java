@@ -9,10 +9,13 @@ import io.muster.config.Settings;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.Voters;
 import io.muster.controller.decide.handover.ReassignPartition;
+import io.muster.controller.decide.membership.SetFence;
+import io.muster.controller.decide.operation.StartOperation;
 import io.muster.controller.decide.operation.StopCheck;
 import io.muster.controller.decide.resource.CreateResource;
 import io.muster.controller.placement.MoveBudget;
 import io.muster.log.v1.FailurePolicy;
+import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.OwnershipMode;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.BrokerWork;
@@ -21,6 +24,8 @@ import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.ReassignPartitionRequest;
 import io.muster.rpc.v1.SessionDown;
 import io.muster.rpc.v1.SessionUp;
+import io.muster.rpc.v1.SetBrokerFenceRequest;
+import io.muster.rpc.v1.StartOperationRequest;
 import io.muster.testkit.invariant.InvariantBroken;
 import io.muster.testkit.sim.node.ClusterShape;
 import io.muster.testkit.sim.node.PlantedBugs;
@@ -160,6 +165,29 @@ class LongJobSimulationTest {
         cluster.start(NEW);
 
         assertAllServedByOld(cluster, 20);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5,true", "4,false"})
+    void onlyAFenceOfTheOwnerEndsTheWaitOfADrain(int fenced, boolean waits) {
+        SimCluster cluster = new SimCluster(new ClusterShape(1, 3, 3, false, 500, 300_000), PlantedBugs.NONE);
+        cluster.runFor(8 * SECOND);
+        new Operator(cluster, new SplittableRandom(1)).resources().create("jobs", 12, 2, false);
+        cluster.runFor(10 * SECOND);
+        int jobs = beginJobs(cluster, 12).size();
+        var controller = Objects.requireNonNull(cluster.controller()).unit();
+        var unusedDrain = controller.submit(new StartOperation(StartOperationRequest.newBuilder()
+                .setKind(OperationKind.DRAIN)
+                .addBrokers(OLD)
+                .build()));
+        cluster.runFor(2 * SECOND);
+        assertThat(old(cluster).releasingCount()).isPositive().isEqualTo(jobs);
+
+        var unusedFence = controller.submit(new SetFence(
+                SetBrokerFenceRequest.newBuilder().setId(fenced).setFenced(true).build()));
+        cluster.runFor(6 * SECOND);
+
+        assertThat(old(cluster).releasingCount()).isEqualTo(waits ? jobs : 0);
     }
 
     /** Keeps two or three actions running, until the ownership is revoked. */
