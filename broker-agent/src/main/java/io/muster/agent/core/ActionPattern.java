@@ -12,17 +12,25 @@ import org.jspecify.annotations.Nullable;
  * judged separately, because one kind often marks a job and the other its steps. Not thread-safe; call it on the thread of the action.
  */
 final class ActionPattern {
+    /**
+     * A shorter action may be a slow request. From this length, an outage during the next one costs far more than a delay of the wrong thread, so
+     * it counts as a job even beside short actions.
+     */
+    private static final long CERTAIN_JOB_NS = 3 * LONG_ACTION_NS;
+
     /** A running action that began during the request. Equality is identity. */
     static final class Action {
         private final History history;
+        private final OfThread opener;
         private final long beganNs;
         /** The duration of its thread's previous action; negative if unknown. */
         private final long previousNs;
 
         private Action(History history, long beganNs) {
             this.history = history;
+            this.opener = history.threads.get();
             this.beganNs = beganNs;
-            this.previousNs = history.threads.get().previousNs;
+            this.previousNs = opener.previousNs;
         }
 
         private boolean looksShort(long nowNs) {
@@ -35,6 +43,7 @@ final class ActionPattern {
         private final ThreadLocal<OfThread> threads = ThreadLocal.withInitial(OfThread::new);
         private boolean hasShort;
         private boolean hasLong;
+        private boolean hasCertainJob;
         /** The longest one within the action limit; negative if there was none. */
         private long longestNs = -1;
     }
@@ -42,6 +51,7 @@ final class ActionPattern {
     private static final class OfThread {
         private long lastBeganNs = Long.MIN_VALUE;
         private long previousNs = -1;
+        private boolean hasOpenedShort;
     }
 
     private final long askedNs;
@@ -68,7 +78,7 @@ final class ActionPattern {
 
     Action began(boolean isHold, long nowNs) {
         Action action = new Action(isHold ? holds : guards, nowNs);
-        action.history.threads.get().lastBeganNs = nowNs;
+        action.opener.lastBeganNs = nowNs;
         running.add(action);
         return action;
     }
@@ -89,24 +99,34 @@ final class ActionPattern {
         }
         history.hasLong |= isLong;
         history.hasShort |= !isLong;
+        history.hasCertainJob |= tookNs >= CERTAIN_JOB_NS;
+        if (known != null) {
+            known.opener.hasOpenedShort |= !isLong;
+        }
         if (tookNs > limitNs) {
             unpredictableUntilNs = Math.max(unpredictableUntilNs, nowNs + tookNs);
         } else if (known != null) {
             history.longestNs = Math.max(history.longestNs, tookNs);
         }
         OfThread thread = history.threads.get();
-        // A thread that has opened other holds meanwhile is an event loop, and was not occupied by this one.
-        thread.previousNs = isHold && thread.lastBeganNs > beganNs ? 0 : tookNs;
+        // A thread that has opened other holds meanwhile is an event loop, unless they were the steps of a job.
+        thread.previousNs = isHold && thread.lastBeganNs > beganNs && tookNs < CERTAIN_JOB_NS ? 0 : tookNs;
         boolean isSlowRequest = known != null && known.previousNs >= 0 && known.previousNs < LONG_ACTION_NS;
         return isLong
                 && expectsJob(isHold)
                 && (count == 0 || (!isSlowRequest && areAll(count, each -> each.looksShort(nowNs))));
     }
 
-    /** True if the calling thread's previous action was long, or if all actions of that kind were. */
+    /**
+     * True if the calling thread's previous action was long, or if all actions of that kind were. A pool or a dispatcher starts the next job on
+     * another thread, so after a job only the threads that are known to run short actions are exempt.
+     */
     boolean expectsJob(boolean isHold) {
         History history = isHold ? holds : guards;
-        return history.threads.get().previousNs >= LONG_ACTION_NS || (history.hasLong && !history.hasShort);
+        OfThread thread = history.threads.get();
+        return thread.previousNs >= LONG_ACTION_NS
+                || (history.hasLong && !history.hasShort)
+                || (history.hasCertainJob && !thread.hasOpenedShort);
     }
 
     /** True if each of the {@code count} running actions is no older than one that has ended within the action limit. */

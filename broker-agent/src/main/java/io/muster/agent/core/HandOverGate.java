@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides when an ownership may be handed over for balancing. Thread-safe.
  *
- * <p>The owner <em>agrees</em> if it is quiet, or at the end of a job. The next job then waits for the revoke, for a second at most. No other
- * action is ever delayed. An owner that always has work <em>offers</em> the hand-over instead, for as long as its actions keep ending within the
+ * <p>The owner <em>agrees</em> if it is quiet, or at the end of a job. The next job then waits for the revoke, for a second at most; see
+ * {@link ActionPattern#expectsJob}. An owner that always has work <em>offers</em> the hand-over instead, for as long as its actions keep ending within the
  * action limit. The release then waits for them.
  */
 final class HandOverGate {

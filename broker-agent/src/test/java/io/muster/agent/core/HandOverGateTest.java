@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -171,10 +172,55 @@ class HandOverGateTest {
     }
 
     @Test
-    void aJobBesideRequestsDelaysOnlyItsOwnThread() throws Exception {
+    void aLongHoldWithNestedHoldsIsAJob() {
+        Ownership.Hold job = handle.hold();
+        assertThat(agrees()).isFalse();
+        passMs(60_000);
+        handle.hold().close();
+        job.close();
+
+        assertThat(agrees()).isTrue();
+        assertThat(handle.delaysActions()).isTrue();
+    }
+
+    @Test
+    void aSlowRequestDoesNotDelayOtherThreads() {
+        Ownership.Hold slow = handle.hold();
+        assertThat(agrees()).isFalse();
+        CompletableFuture.runAsync(() -> {
+                    handle.hold().close();
+                    passMs(2_000);
+                    slow.close();
+                })
+                .join();
+
+        assertThat(handle.delaysActions()).isFalse();
+    }
+
+    @Test
+    void theNextJobOnAnotherThreadDoesNotStartBesideRequests() {
+        Ownership.Hold job = handle.hold();
+        assertThat(agrees()).isFalse();
+        passMs(60_000);
+        Ownership.Hold request = handle.hold();
+        CompletableFuture.runAsync(request::close).join();
+        CompletableFuture.runAsync(job::close, task -> new Thread(task).start()).join();
+        assertThat(agrees()).isTrue();
+
+        assertThat(handle.delaysActions()).as("this thread runs requests").isFalse();
+        FutureTask<?> next = delayedAction();
+        handle.close();
+        assertThatThrownBy(next::get).hasCauseInstanceOf(NotOwnerException.class);
+    }
+
+    @Test
+    void aJobBesideRequestsDoesNotDelayTheirThreads() throws Exception {
+        handle.guard(() -> {
+            assertThat(agrees()).isFalse();
+            return handle.guard(() -> "a request");
+        });
         FutureTask<?> worker = delayed(() -> {
             handle.guard(() -> {
-                assertThat(agrees()).isFalse();
                 passMs(60_000);
                 handle.guard(() -> "a step");
                 handle.hold().close();
