@@ -111,7 +111,8 @@ final class ActionPattern {
         OfThread thread = history.threads.get();
         // A thread that has opened other holds meanwhile is an event loop, unless they were the steps of a job.
         thread.previousNs = isHold && thread.lastBeganNs > beganNs && tookNs < CERTAIN_JOB_NS ? 0 : tookNs;
-        boolean isSlowRequest = known != null && known.previousNs >= 0 && known.previousNs < LONG_ACTION_NS;
+        boolean isSlowRequest = tookNs < CERTAIN_JOB_NS
+                || (known != null && known.previousNs >= 0 && known.previousNs < LONG_ACTION_NS);
         return isLong
                 && expectsJob(isHold)
                 && (count == 0 || (!isSlowRequest && areAll(count, each -> each.looksShort(nowNs))));

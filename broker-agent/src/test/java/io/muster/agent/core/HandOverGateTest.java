@@ -236,6 +236,19 @@ class HandOverGateTest {
     }
 
     @Test
+    void aSlowRequestAmongOthersLeadsToAnOfferWhichWaitsForItsTurn() throws Exception {
+        handle.guard(() -> {
+            assertThat(agrees()).isFalse();
+            passMs(2_000);
+            handle.hold().close();
+            return handle.hold();
+        });
+
+        assertThat(agrees()).isFalse();
+        assertThat(gate.offers()).isTrue();
+    }
+
+    @Test
     void oneJobDoesNotDelayTheRequestsAfterIt() {
         runJob();
         handle.hold().close();

@@ -20,9 +20,6 @@ import org.jspecify.annotations.Nullable;
  * single moves do not pass here. Not thread-safe; lives for one decision.
  */
 public final class PlannedHandOvers {
-    /** A resource may have one slow hand-over of an offered partition for each so many partitions. */
-    private static final int PARTITIONS_PER_SLOW_HAND_OVER = 16;
-
     private final MetadataImage image;
     private final BrokerIndex brokers;
     private final Neighbours neighbours;
@@ -79,12 +76,11 @@ public final class PlannedHandOvers {
      * other until the calls time out. A slow hand-over delays only its own resource.
      */
     private boolean hasTurn(PartitionState offered) {
-        int slowLeft = Math.max(1, offered.resource().planned() / PARTITIONS_PER_SLOW_HAND_OVER);
         for (int b = 0; b < brokers.size() && !hasAcceptedOffer; b++) {
             for (PrimitiveIterator.OfInt slots = image.work(brokers.id(b)).releasing(); slots.hasNext(); ) {
                 PartitionState other = image.partitionAt(slots.nextInt());
                 if (!isWaiting(other)
-                        || (other.resource().id() == offered.resource().id() && --slowLeft == 0)) {
+                        || other.resource().id() == offered.resource().id()) {
                     return false;
                 }
             }

@@ -61,7 +61,7 @@ class LongJobSimulationTest {
         cluster.runFor(8 * SECOND);
         new Operator(cluster, new SplittableRandom(1)).resources().create(work);
         cluster.runFor(10 * SECOND);
-        assertThat(old(cluster).leaders()).isEqualTo(JOBS);
+        assertThat(old(cluster).leaders()).isEqualTo(work.partitions());
         return cluster;
     }
 
@@ -199,9 +199,11 @@ class LongJobSimulationTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"200,10000", "4000,10000", "100000,120000"})
-    void overlappingActionsWithinTheLimitMoveOnePartitionAtATime(long actionMs, long shutdownTimeoutMs) {
-        SimCluster cluster = withOneBroker(OwnershipMode.LEASED, new PlantedBugs() {
+    @CsvSource({"8,200,10000", "8,4000,10000", "8,100000,120000", "48,4000,10000"})
+    void overlappingActionsWithinTheLimitMoveOnePartitionAtATime(
+            int partitions, long actionMs, long shutdownTimeoutMs) {
+        SimSetup.Work work = new SimSetup.Work("jobs", partitions, 1, StateKind.STATE_NONE, OwnershipMode.LEASED);
+        SimCluster cluster = withOneBroker(work, new PlantedBugs() {
             @Override
             public Settings agentSettings(Settings declared) {
                 return declared.with(BrokerKeys.SHUTDOWN_TIMEOUT_MS, shutdownTimeoutMs);
@@ -214,7 +216,7 @@ class LongJobSimulationTest {
                         assertThat(applied.after().work(OLD).releasingCount()).isLessThan(2));
 
         cluster.start(NEW);
-        cluster.runFor(30 * SECOND + JOBS * actionMs * MS);
+        cluster.runFor(30 * SECOND + partitions * actionMs * MS);
 
         assertThat(cluster.invariants().image().work(NEW).leaders()).isGreaterThan(1);
         assertThat(cluster.invariants().notConverged(cluster.liveBrokers())).isEmpty();
