@@ -9,10 +9,13 @@ import io.muster.config.Settings;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.Voters;
 import io.muster.controller.decide.handover.ReassignPartition;
+import io.muster.controller.decide.membership.SetFence;
+import io.muster.controller.decide.operation.StartOperation;
 import io.muster.controller.decide.operation.StopCheck;
 import io.muster.controller.decide.resource.CreateResource;
 import io.muster.controller.placement.MoveBudget;
 import io.muster.log.v1.FailurePolicy;
+import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.OwnershipMode;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.BrokerWork;
@@ -21,6 +24,8 @@ import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.ReassignPartitionRequest;
 import io.muster.rpc.v1.SessionDown;
 import io.muster.rpc.v1.SessionUp;
+import io.muster.rpc.v1.SetBrokerFenceRequest;
+import io.muster.rpc.v1.StartOperationRequest;
 import io.muster.testkit.invariant.InvariantBroken;
 import io.muster.testkit.sim.node.ClusterShape;
 import io.muster.testkit.sim.node.PlantedBugs;
@@ -56,7 +61,7 @@ class LongJobSimulationTest {
         cluster.runFor(8 * SECOND);
         new Operator(cluster, new SplittableRandom(1)).resources().create(work);
         cluster.runFor(10 * SECOND);
-        assertThat(old(cluster).leaders()).isEqualTo(JOBS);
+        assertThat(old(cluster).leaders()).isEqualTo(work.partitions());
         return cluster;
     }
 
@@ -162,6 +167,29 @@ class LongJobSimulationTest {
         assertAllServedByOld(cluster, 20);
     }
 
+    @ParameterizedTest
+    @CsvSource({"5,true", "4,false"})
+    void onlyAFenceOfTheOwnerEndsTheWaitOfADrain(int fenced, boolean waits) {
+        SimCluster cluster = new SimCluster(new ClusterShape(1, 3, 3, false, 500, 300_000), PlantedBugs.NONE);
+        cluster.runFor(8 * SECOND);
+        new Operator(cluster, new SplittableRandom(1)).resources().create("jobs", 12, 2, false);
+        cluster.runFor(10 * SECOND);
+        int jobs = beginJobs(cluster, 12).size();
+        var controller = Objects.requireNonNull(cluster.controller()).unit();
+        var unusedDrain = controller.submit(new StartOperation(StartOperationRequest.newBuilder()
+                .setKind(OperationKind.DRAIN)
+                .addBrokers(OLD)
+                .build()));
+        cluster.runFor(2 * SECOND);
+        assertThat(old(cluster).releasingCount()).isPositive().isEqualTo(jobs);
+
+        var unusedFence = controller.submit(new SetFence(
+                SetBrokerFenceRequest.newBuilder().setId(fenced).setFenced(true).build()));
+        cluster.runFor(6 * SECOND);
+
+        assertThat(old(cluster).releasingCount()).isEqualTo(waits ? jobs : 0);
+    }
+
     /** Keeps two or three actions running, until the ownership is revoked. */
     private static void overlapActions(SimCluster cluster, Ownership ownership, long actionNs) {
         if (ownership.isValid()) {
@@ -171,9 +199,11 @@ class LongJobSimulationTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"200,10000", "4000,10000", "100000,120000"})
-    void overlappingActionsWithinTheLimitMoveOnePartitionAtATime(long actionMs, long shutdownTimeoutMs) {
-        SimCluster cluster = withOneBroker(OwnershipMode.LEASED, new PlantedBugs() {
+    @CsvSource({"8,200,10000", "8,4000,10000", "8,100000,120000", "48,4000,10000"})
+    void overlappingActionsWithinTheLimitMoveOnePartitionAtATime(
+            int partitions, long actionMs, long shutdownTimeoutMs) {
+        SimSetup.Work work = new SimSetup.Work("jobs", partitions, 1, StateKind.STATE_NONE, OwnershipMode.LEASED);
+        SimCluster cluster = withOneBroker(work, new PlantedBugs() {
             @Override
             public Settings agentSettings(Settings declared) {
                 return declared.with(BrokerKeys.SHUTDOWN_TIMEOUT_MS, shutdownTimeoutMs);
@@ -186,7 +216,7 @@ class LongJobSimulationTest {
                         assertThat(applied.after().work(OLD).releasingCount()).isLessThan(2));
 
         cluster.start(NEW);
-        cluster.runFor(30 * SECOND + JOBS * actionMs * MS);
+        cluster.runFor(30 * SECOND + partitions * actionMs * MS);
 
         assertThat(cluster.invariants().image().work(NEW).leaders()).isGreaterThan(1);
         assertThat(cluster.invariants().notConverged(cluster.liveBrokers())).isEmpty();
