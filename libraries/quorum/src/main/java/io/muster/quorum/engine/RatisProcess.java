@@ -41,6 +41,7 @@ public final class RatisProcess {
     }
 
     static synchronized void tame() {
+        RatisVersion.warnIfUnsupported(RatisProcess.class.getClassLoader());
         interceptChannels();
         Thread.UncaughtExceptionHandler before = Thread.getDefaultUncaughtExceptionHandler();
         ExitUtils.disableSystemExit();
