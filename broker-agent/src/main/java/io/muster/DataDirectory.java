@@ -1,6 +1,7 @@
 package io.muster;
 
 import io.muster.agent.Partition;
+import io.muster.agent.core.CreatedFiles;
 import io.muster.agent.core.LocalData;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
@@ -42,6 +43,7 @@ import org.jspecify.annotations.Nullable;
 public final class DataDirectory {
     private static final SafeLogger LOG = SafeLogger.of(DataDirectory.class);
     private static final String FILE = "muster-data.properties";
+    private static final String CREATED_FILE = "muster-partitions.txt";
     private static final int FILE_BYTES_MAX = 1 << 16;
     private static final int SECTOR_BYTES = 512;
     private static final Pattern VALID_ID = Pattern.compile("[\\w-]{1,100}");
@@ -53,6 +55,8 @@ public final class DataDirectory {
     private static final String OWNER = "log.dir.id";
     /** The metadata log that the data belongs to. */
     private static final String LOG_ID = "log.id";
+    /** Present if the last process has kept {@link #CREATED_FILE} up to date. Earlier releases drop the key. */
+    private static final String TRACKED = "partitions.tracked";
 
     private final Path dir;
     private final boolean isForced;
@@ -63,6 +67,8 @@ public final class DataDirectory {
 
     private List<Partition> stored = List.of();
     private boolean isDeclared;
+    private boolean isComplete;
+    private volatile @Nullable CreatedFilesRecord createdFiles;
 
     /** Empty before the member has started, and after a loss. */
     private String id = "";
@@ -102,13 +108,32 @@ public final class DataDirectory {
      * were moved or deleted while this broker was down. It only logs those that the metadata may not know about: after a restore, or if the
      * directory was used with another {@code log.dir}. It also keeps those of a resource that has a partition without a leader.
      *
-     * <p>Pass a complete list. A ready replica of a durable partition that is not in it catches up with another complete replica. If there is
+     * <p>A ready replica of a durable partition that is not in it catches up with another complete replica. If there is
      * none, it leads if its {@linkplain io.muster.agent.Workload#position position} shows data, or if no broker has or is known to have had any.
      * Otherwise the partition waits for its files.
+     *
+     * <p><b>This form can lose data; prefer {@link #storedExactly}.</b> The list may be partial, so without positions Muster cannot tell
+     * missing files from unlisted ones. If all replicas start once without their files, as with a wrong subdirectory, the partition is served
+     * empty. When the files return, their replicas copy the empty partition over them.
      */
     public synchronized DataDirectory stored(Collection<Partition> partitions) {
         stored = List.copyOf(partitions);
         isDeclared = true;
+        isComplete = false;
+        return this;
+    }
+
+    /**
+     * Like {@link #stored}, and declares that the list is complete. If the last complete replicas of a partition have had files and none lists
+     * them, the partition does not start empty. It waits until the files return, or for an unclean election.
+     *
+     * <p>The list must include every partition of every durable or replicated resource whose {@link io.muster.agent.Workload#prepare} has
+     * succeeded here and that was not dropped, even if it is empty. So {@code prepare} must create a file or directory for the partition,
+     * and sync it, before it returns. Muster records those partitions in the file {@code muster-partitions.txt}.
+     */
+    public synchronized DataDirectory storedExactly(Collection<Partition> partitions) {
+        stored(partitions);
+        isComplete = true;
         return this;
     }
 
@@ -174,6 +199,7 @@ public final class DataDirectory {
             found.remove(LOG_ID);
         }
         OptionalLong logId = logId(found);
+        CreatedFiles created = trackCreatedFiles(found);
         write(found, next, isForced);
         id = next;
         if (!owner.equals(logDirId)) {
@@ -183,7 +209,30 @@ public final class DataDirectory {
                     OWNER,
                     FILE);
         }
-        return new LocalData(id, stored, isDeclared, owner.equals(logDirId), logId, this::storeLogId);
+        return new LocalData(id, stored, isDeclared, owner.equals(logDirId), logId, this::storeLogId, created);
+    }
+
+    /** Sets or removes {@link #TRACKED} in {@code found}. A record that the last process has not kept lacks the partitions created since. */
+    private CreatedFiles trackCreatedFiles(Properties found) {
+        boolean wasTracked = found.remove(TRACKED) != null;
+        if (!isComplete) {
+            return CreatedFiles.UNTRACKED;
+        }
+        Path file = dir.resolve(CREATED_FILE);
+        try {
+            if (!wasTracked && Files.deleteIfExists(file)) {
+                DurableFiles.syncDirectory(dir);
+            }
+        } catch (IOException e) {
+            throw new MusterException(
+                    ErrorCode.FAILED_PRECONDITION,
+                    "Cannot delete the outdated " + file + " (" + e + "). Delete it, and start again.",
+                    e);
+        }
+        found.setProperty(TRACKED, "true");
+        CreatedFilesRecord record = new CreatedFilesRecord(file);
+        createdFiles = record;
+        return record;
     }
 
     private OptionalLong logId(Properties found) {
@@ -206,7 +255,14 @@ public final class DataDirectory {
     }
 
     DataCheck check() {
-        return new DataCheck(dir, this::problem);
+        return new DataCheck(dir, this::problem, this::finishWrites);
+    }
+
+    private void finishWrites() {
+        CreatedFilesRecord record = createdFiles;
+        if (record != null) {
+            record.close();
+        }
     }
 
     private String problem() {
@@ -237,11 +293,12 @@ public final class DataDirectory {
         }
     }
 
-    /** Keeps the owner and the log id of {@code found}. */
+    /** Keeps the owner, the log id and {@link #TRACKED} of {@code found}. */
     private void write(Properties found, String dataId, boolean isClean) {
         String text = "# Written by Muster. The id changes whenever this directory may have lost writes.\n" + ID + "="
                 + dataId + "\n" + CLEAN + "=" + isClean + "\n" + OWNER + "=" + found.getProperty(OWNER, "") + "\n"
-                + (found.containsKey(LOG_ID) ? LOG_ID + "=" + found.getProperty(LOG_ID) + "\n" : "");
+                + (found.containsKey(LOG_ID) ? LOG_ID + "=" + found.getProperty(LOG_ID) + "\n" : "")
+                + (found.containsKey(TRACKED) ? TRACKED + "=true\n" : "");
         try {
             replace(dir.resolve(FILE), text.getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {

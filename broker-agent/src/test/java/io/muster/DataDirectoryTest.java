@@ -4,13 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.muster.agent.Partition;
+import io.muster.agent.core.CreatedFiles;
 import io.muster.agent.core.LocalData;
 import io.muster.metadata.image.DataIds;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -161,5 +164,55 @@ class DataDirectoryTest {
         Files.delete(file());
         data.markClean();
         assertThat(start(DataDirectory.buffered(dir))).doesNotContain(id);
+    }
+
+    /** One process with a complete list. */
+    private void run(Consumer<CreatedFiles> process) {
+        DataDirectory data = DataDirectory.forced(dir).storedExactly(List.of());
+        try {
+            process.accept(data.begin("log-dir").createdFiles());
+        } finally {
+            data.check().finishWrites().run();
+        }
+    }
+
+    private void assertRecordIsUnknown() {
+        run(files -> assertThat(List.of(files.contains(STORED.get(0), true), files.contains(STORED.get(0), false)))
+                .containsExactly(true, false));
+    }
+
+    @Test
+    void createdFilesAreRememberedUntilTheyAreDropped() {
+        Partition dropped = new Partition("log", 7, 1);
+        Partition later = new Partition("other", 9, 100_000);
+        assertRecordIsUnknown();
+        run(files -> {
+            files.reset(List.of(STORED.get(0), dropped));
+            files.set(dropped, false);
+            files.set(later, true);
+        });
+
+        run(files -> assertThat(List.of(STORED.get(0), dropped, later))
+                .filteredOn(partition -> files.contains(partition, true))
+                .containsExactly(STORED.get(0), later));
+    }
+
+    @Test
+    void aProcessWithoutTheDeclarationOutdatesTheRecord() {
+        run(files -> files.reset(List.of()));
+        LocalData partial = DataDirectory.forced(dir).stored(STORED).begin("log-dir");
+        assertThat(partial.createdFiles()).isSameAs(CreatedFiles.UNTRACKED);
+
+        assertRecordIsUnknown();
+        assertRecordIsUnknown();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"7", "7 AQ", "7 ?\n", "x AQ==\n", "7 AQ== 1\n", "\0\0\n"})
+    void aDamagedRecordIsUnknown(String tail) throws IOException {
+        run(files -> files.reset(List.of()));
+        Files.writeString(dir.resolve("muster-partitions.txt"), tail, StandardOpenOption.APPEND);
+
+        assertRecordIsUnknown();
     }
 }

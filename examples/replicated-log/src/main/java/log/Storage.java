@@ -43,7 +43,7 @@ final class Storage {
         if (!stored.stream().allMatch(partition -> Files.exists(file(partition, ".log")))) {
             data.reportLoss();
         }
-        return data.stored(stored);
+        return data.storedExactly(stored);
     }
 
     /** Also calls {@code onFailure} if the log is corrupt. It is then set aside, and the next attempt starts empty. */

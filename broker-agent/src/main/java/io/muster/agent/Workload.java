@@ -80,7 +80,7 @@ public interface Workload {
      * For a replicated resource: the end of this replica's log, for an election by position. Called right after {@link #replicasChanged} when no
      * ready replica can lead, and after a restore or a recovery of the quorum. For a complete replica of a written partition, it is also called
      * between {@link #prepare} and {@code replicasChanged}: position 0 then means that the files are missing, so return null while
-     * the log is still loading.
+     * the log is still loading. If retention has removed all entries, return the epoch and the end offset of the last one.
      *
      * @return null (the default) if unknown; replicas with a position are preferred
      * @throws Exception is logged, and counts as null
@@ -139,7 +139,7 @@ public interface Workload {
     /**
      * Called when this broker no longer has a replica of the partition. Free everything that {@link #prepare} allocated.
      *
-     * <p>Also called at startup for a {@linkplain io.muster.DataDirectory#stored stored} partition that was moved or deleted while this broker
+     * <p>Also called at startup for a {@linkplain io.muster.DataDirectory#storedExactly stored} partition that was moved or deleted while this broker
      * was down.
      *
      * <p>Not called for a durable replica that a restored or recovered quorum does not know of: its data may be the only copy.

@@ -10,8 +10,9 @@ import java.util.function.Supplier;
  * Checks the application's data directory off the agent's thread, because a failed disk can block the calls.
  *
  * @param problem why the data cannot be trusted; empty if it can
+ * @param finishWrites ends Muster's own writes to the directory when the node stops
  */
-public record DataCheck(Path dir, Supplier<String> problem) {
+public record DataCheck(Path dir, Supplier<String> problem, Runnable finishWrites) {
     private static final long INTERVAL_MS = 2_000;
 
     Periodic reportTo(Agent agent) {

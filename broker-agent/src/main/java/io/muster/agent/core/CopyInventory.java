@@ -8,6 +8,7 @@ import io.muster.rpc.v1.CopyReport;
 import io.muster.rpc.v1.CopyReport.Presence;
 import io.muster.rpc.v1.CopyUpdate;
 import io.muster.rpc.v1.Registered;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -114,9 +115,24 @@ final class CopyInventory {
                     me,
                     unlisted.size());
         }
+        findVanished(replicas.values());
         if (session.getReadsCopyReports()) {
             findMissing(replicas.values());
         }
+    }
+
+    private void findVanished(Collection<LocalReplica> replicas) {
+        List<Partition> created = new ArrayList<>();
+        for (LocalReplica replica : replicas) {
+            LocalCopy copy = replica.copy();
+            if (copy != null) {
+                copy.checkVanished(replica.partition(), data.createdFiles());
+                if (copy.hasCreatedFiles()) {
+                    created.add(replica.partition());
+                }
+            }
+        }
+        data.createdFiles().reset(created);
     }
 
     private void findMissing(Collection<LocalReplica> replicas) {
@@ -149,6 +165,10 @@ final class CopyInventory {
         if (copy == null || !isAdopted) {
             return;
         }
+        if (replica.isPrepared()) {
+            copy.filesCreated();
+        }
+        data.createdFiles().set(replica.partition(), copy.hasCreatedFiles());
         if (!copy.awaitsCorrection()) {
             awaitingCorrection.remove(replica);
         }

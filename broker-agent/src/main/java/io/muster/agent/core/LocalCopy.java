@@ -21,6 +21,10 @@ final class LocalCopy {
     private boolean awaitsCorrection;
     private boolean isEmptyLog;
     private boolean isLeftOpen;
+    private boolean hasCreatedFiles;
+    /** A complete list has omitted files that this directory once had, and no other replica has replaced them yet. */
+    private boolean hasVanished;
+
     private @Nullable LastSeenState lastSeen;
 
     LocalCopy(Presence presence) {
@@ -54,15 +58,38 @@ final class LocalCopy {
                 && !awaitsCorrection
                 && (isComplete || state.leader() != PartitionState.NONE)) {
             presence = Presence.STORED;
+            hasVanished = false;
         }
     }
 
     void declared() {
         presence = Presence.STORED;
+        hasCreatedFiles = true;
+    }
+
+    /** Compares the application's list with the record of earlier processes. Without a record, a replica had files if the image relies on it. */
+    void checkVanished(Partition partition, CreatedFiles earlier) {
+        hasVanished = !isStored() && earlier.contains(partition, expectsFiles || awaitsFiles);
+        hasCreatedFiles |= hasVanished;
+    }
+
+    /** A {@code prepare} has succeeded, so a complete list includes the partition from now on. */
+    void filesCreated() {
+        hasCreatedFiles = true;
+    }
+
+    boolean hasCreatedFiles() {
+        return hasCreatedFiles;
     }
 
     void lost() {
         presence = Presence.MISSING;
+        forgetFiles();
+    }
+
+    private void forgetFiles() {
+        hasCreatedFiles = false;
+        hasVanished = false;
     }
 
     boolean isMissing() {
@@ -81,6 +108,7 @@ final class LocalCopy {
 
     void dropped() {
         presence = Presence.ABSENT;
+        forgetFiles();
     }
 
     /** Returns true if the image relies on data that the application has not declared. */
@@ -158,7 +186,8 @@ final class LocalCopy {
                 .setPartition(partition.number())
                 .setPresence(presence)
                 .setLeaderEpoch(state == null ? 0 : state.leaderEpoch())
-                .setAwaitsCorrection(awaitsCorrection);
+                .setAwaitsCorrection(awaitsCorrection)
+                .setVanished(hasVanished);
         return (lastSeen == null ? report : report.setLastSeen(lastSeen)).build();
     }
 }

@@ -1,16 +1,20 @@
 package io.muster.controller.explain;
 
 import io.muster.controller.decide.Sentences;
+import io.muster.controller.placement.Blocker;
+import io.muster.controller.placement.Handlers;
 import io.muster.log.v1.ResourceCopies;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.image.resource.Resource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.PrimitiveIterator;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 /** Names the data that the cluster waits for or cannot use, for its health. Stateless. */
 public final class DataProblems {
@@ -26,11 +30,15 @@ public final class DataProblems {
         List<String> names = new ArrayList<>();
         Set<Integer> brokers = new TreeSet<>();
         int count = 0;
+        String log = "";
         PrimitiveIterator.OfInt slots = image.sets().leaderless();
         for (int i = 0; i < SEARCHED && slots.hasNext(); i++) {
             PartitionState state = image.partitionAt(slots.nextInt());
             if (state.missingMask() != 0 && state.readyCount() == 0 && image.mayBeLed(state)) {
                 Arrays.stream(state.brokersIn(state.missingMask())).forEach(brokers::add);
+                if (log.isEmpty() && state.isWritten()) {
+                    log = state.resource().name();
+                }
                 if (count++ < NAMED) {
                     names.add(state.name());
                 }
@@ -41,7 +49,45 @@ public final class DataProblems {
                 : "The files of " + Sentences.some(names, count) + " are missing on "
                         + Sentences.first(NAMED, "broker", brokers)
                         + ", where the last complete replicas were. Check the data paths and mounts there, and restart. Start the brokers that are"
-                        + " down, or remove those that are retired. Service then resumes automatically; if the files are lost, run an unclean election.";
+                        + " down, or remove those that are retired. If the files are lost, or service does not resume when they are back, run an unclean election."
+                        + (log.isEmpty() ? "" : " " + Sentences.begin(Blocker.emptyLogRemedies(log)) + ".");
+    }
+
+    /** Empty unless a durable partition is led by a broker that cannot run it, and has no ready replica that can. */
+    public static String leadersWithoutApplication(MetadataImage image) {
+        Handlers handlers = new Handlers(image);
+        Set<String> names = new TreeSet<>();
+        Set<Integer> brokers = new TreeSet<>();
+        for (Broker broker : image.brokers()) {
+            if (!handlers.isRestricted(broker) || image.work(broker.id()).leaders() == 0) {
+                continue;
+            }
+            for (Resource resource : image.resourcesOn(broker.id())) {
+                if (resource.isDurable()
+                        && !handlers.handles(broker, resource)
+                        && leadsWithoutSuccessor(image, handlers, broker, resource)) {
+                    names.add(resource.name());
+                    brokers.add(broker.id());
+                }
+            }
+        }
+        return names.isEmpty()
+                ? ""
+                : "Partitions of " + Sentences.first(NAMED, names) + " are not served: they are led by "
+                        + Sentences.first(NAMED, "broker", brokers)
+                        + ", where no application handles them, so other brokers have nothing to copy. If no application has ever"
+                        + " served the resource, run 'muster resources delete "
+                        + names.iterator().next()
+                        + "' and create it again. Otherwise start its application there.";
+    }
+
+    private static boolean leadsWithoutSuccessor(
+            MetadataImage image, Handlers handlers, Broker broker, Resource resource) {
+        return IntStream.range(0, Math.min(resource.partitions(), SEARCHED))
+                .mapToObj(partition -> image.partitionAt(resource.slotOf(partition)))
+                .filter(state -> state.leader() == broker.id())
+                .anyMatch(state -> Arrays.stream(state.readyBrokers())
+                        .noneMatch(id -> handlers.handles(image.broker(id).orElseThrow(), resource)));
     }
 
     /** Empty unless a broker keeps forgotten copies. */

@@ -118,10 +118,21 @@ public enum Blocker {
         };
     }
 
+    /** What to do about a written log of this resource that is empty although no file is missing, as a clause. */
+    public static String emptyLogRemedies(String resource) {
+        return "an empty log counts as missing: for logs that are kept in memory, run 'muster resources alter "
+                + resource
+                + " --unclean-election on'; for logs that retention empties, report the end offset in Workload.position";
+    }
+
     private static String withoutReadyReplica(PartitionState state) {
         if (state.missingMask() != 0) {
             return "its files are missing on brokers " + Arrays.toString(state.brokersIn(state.missingMask()))
-                    + ", where the last complete replicas were; restart them with the files, and start or remove the brokers that are down. If the files are lost, ";
+                    + ", where the last complete replicas were; restart them with the files, and start or remove the brokers that are down"
+                    + (state.isWritten()
+                            ? " (" + emptyLogRemedies(state.resource().name()) + ")"
+                            : "")
+                    + ". If the files are lost, ";
         }
         return (state.unflushedMask() != 0 || state.hasReplica(state.target()))
                         && state.resource().isReplicated()

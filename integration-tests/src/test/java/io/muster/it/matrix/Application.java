@@ -1,10 +1,12 @@
 package io.muster.it.matrix;
 
 import io.muster.agent.Ownership;
+import io.muster.agent.Partition;
 import io.muster.agent.Workload;
 import io.muster.client.ResourceSpec;
 import java.time.Duration;
 import java.util.BitSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
@@ -23,6 +25,11 @@ abstract class Application {
 
     /** Its {@code lead} must call {@link Ledger#led}. */
     abstract Workload startOn(Node node);
+
+    /** Every partition that has files on this node, for {@code DataDirectory.storedExactly}. */
+    List<Partition> stored(int node) {
+        return List.of();
+    }
 
     long acknowledgedWrites() {
         return ledger.acknowledged().cardinality();

@@ -1,5 +1,6 @@
 package io.muster.it.matrix;
 
+import io.muster.DataDirectory;
 import io.muster.Muster;
 import io.muster.Workloads;
 import io.muster.agent.Workload;
@@ -12,6 +13,9 @@ import io.muster.client.restart.RestartScope;
 import io.muster.client.restart.RollingRestart;
 import io.muster.config.NodeKeys;
 import io.muster.config.ports.PortBlock;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
@@ -71,6 +75,7 @@ final class Cluster implements AutoCloseable {
             if (id > voters) {
                 builder.set("listener", address(id));
             }
+            builder.data(dataDirectory(id));
             Node node = new Node(id, failures::add);
             Map<String, Workload> workloads = new HashMap<>();
             for (Application application : applications) {
@@ -79,6 +84,17 @@ final class Cluster implements AutoCloseable {
             }
             node.joined(builder.join(Workloads.byResource(workloads)));
             nodes.put(id, node);
+        }
+    }
+
+    private DataDirectory dataDirectory(int id) {
+        try {
+            return DataDirectory.forced(Files.createDirectories(dir.resolve("data-" + id)))
+                    .storedExactly(applications.stream()
+                            .flatMap(application -> application.stored(id).stream())
+                            .toList());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

@@ -16,11 +16,15 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 
 /** The {@link ReplicatedStore}, which copies a partition in {@code prepare}. */
 final class DurableStore extends Application {
     private final StoreFiles files;
+    /** The store names its files without the resource id. */
+    private final Set<Partition> known = ConcurrentHashMap.newKeySet();
 
     DurableStore(Path dir) throws IOException {
         super(ReplicatedStore.PREFIX + "store", ResourceSpec.of(4, 2).durable());
@@ -41,6 +45,7 @@ final class DurableStore extends Application {
         return new Workload() {
             @Override
             public void prepare(Partition partition) throws Exception {
+                known.add(partition);
                 store.prepare(partition);
             }
 
@@ -60,6 +65,15 @@ final class DurableStore extends Application {
                 store.drop(partition);
             }
         };
+    }
+
+    @Override
+    List<Partition> stored(int node) {
+        Map<String, Map<Integer, BitSet>> copies = files.copies();
+        return known.stream()
+                .filter(partition ->
+                        copies.getOrDefault(partition.toString(), Map.of()).containsKey(node))
+                .toList();
     }
 
     private List<DataEvent> acknowledged() {

@@ -60,6 +60,14 @@ final class ReplicatedLog extends Application {
     }
 
     @Override
+    synchronized List<Partition> stored(int node) {
+        return logs.keySet().stream()
+                .filter(copy -> copy.node() == node)
+                .map(Copy::partition)
+                .toList();
+    }
+
+    @Override
     synchronized BitSet readable() {
         BitSet all = new BitSet();
         ledger.owners()
@@ -73,6 +81,13 @@ final class ReplicatedLog extends Application {
         Map<Partition, ReplicaView> views = new ConcurrentHashMap<>();
         node.repeat(0, 50, () -> fetch(node.id, views));
         return new Workload() {
+            @Override
+            public void prepare(Partition partition) {
+                synchronized (ReplicatedLog.this) {
+                    log(node.id, partition);
+                }
+            }
+
             @Override
             public void replicasChanged(ReplicaView view) {
                 views.put(view.partition(), view);

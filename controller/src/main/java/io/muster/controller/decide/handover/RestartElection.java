@@ -74,6 +74,10 @@ final class RestartElection {
         if (!reports.copies(state).keySet().stream().allMatch(state::hasReplica)) {
             return Winners.NONE; // an orphan may be the only copy
         }
+        if (all.stream().anyMatch(copy -> copy.report().getVanished())
+                && all.stream().noneMatch(copy -> last.contains(copy.broker()) && copy.mayHaveData())) {
+            return Winners.NONE; // a complete list shows that the files are missing, and not just unlisted
+        }
         if (!all.stream().allMatch(copy -> copy.end().hasPosition())) {
             // It was never written, or the lists are partial. In the second case only the last complete replicas have
             // every write.

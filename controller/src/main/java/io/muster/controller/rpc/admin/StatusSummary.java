@@ -104,6 +104,7 @@ public final class StatusSummary implements LogListener {
                 .setFencingHold(controller.liveness().failures().hold().description())
                 .setReplicaShortage(ReplicaShortage.describe(image, context))
                 .setMissingFiles(DataProblems.missingFiles(image))
+                .setLeadersWithoutApplication(DataProblems.leadersWithoutApplication(image))
                 .setForgottenCopies(DataProblems.forgottenCopies(image))
                 .putAllWeights(weights.of(image, nanoClock.getAsLong()))
                 .setCommitWaitMs(TimeUnit.NANOSECONDS.toMillis(controller.commitWaitNs(nanoClock.getAsLong())))

@@ -11,6 +11,8 @@ import io.muster.controller.decide.operation.StartOperation;
 import io.muster.controller.decide.operation.StopCheck;
 import io.muster.controller.decide.resource.AlterResource;
 import io.muster.controller.decide.resource.CreateResource;
+import io.muster.controller.decide.resource.DeleteResource;
+import io.muster.controller.explain.DataProblems;
 import io.muster.controller.explain.PartitionExplanation;
 import io.muster.controller.forecast.InstantBrokers;
 import io.muster.controller.placement.CopyReports;
@@ -25,6 +27,7 @@ import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.HandledResources;
 import io.muster.rpc.v1.AlterResourceRequest;
 import io.muster.rpc.v1.CreateResourceRequest;
+import io.muster.rpc.v1.DeleteResourceRequest;
 import io.muster.rpc.v1.NeverServed;
 import io.muster.rpc.v1.Registration;
 import io.muster.rpc.v1.StartOperationRequest;
@@ -97,6 +100,25 @@ class HandledResourcesTest {
                         .reply()
                         .toString())
                 .contains("broker 1 runs no application");
+    }
+
+    @Test
+    void aDurableResourceThatPlainNodesLeadIsReportedOnceAnApplicationRegisters() {
+        join(1, IDLE);
+        create("early", 6, 1, StateKind.STATE_DURABLE);
+        create("stateless", 6, 1, StateKind.STATE_NONE);
+        assertThat(DataProblems.leadersWithoutApplication(decider.image())).isEmpty();
+
+        join(2, ALL);
+        assertThat(DataProblems.leadersWithoutApplication(decider.image()))
+                .contains("Partitions of early are not served", "led by broker 1", "muster resources delete early");
+
+        decider.run(new DeleteResource(
+                DeleteResourceRequest.newBuilder().setName("early").build()));
+        create("early", 6, 1, StateKind.STATE_DURABLE);
+        decider.settle();
+        assertThat(decider.leaders(2)).isEqualTo(12);
+        assertThat(DataProblems.leadersWithoutApplication(decider.image())).isEmpty();
     }
 
     @Test

@@ -39,6 +39,24 @@ final class FakeReports implements Evidence, CopyReports {
         }
     }
 
+    /** A complete list omits files that these brokers have had. */
+    void vanished(int... brokers) {
+        for (int id : brokers) {
+            copies.put(id, CopyReport.newBuilder().setPresence(Presence.MISSING).setVanished(true));
+        }
+    }
+
+    /** The replica has been opened, and its application reports no position. */
+    void answers(int broker) {
+        positions.add(ReplicaPosition.newBuilder().setBrokerId(broker).build());
+    }
+
+    /** The application has opened an empty log. */
+    void opensEmpty(int broker) {
+        positions.add(
+                ReplicaPosition.newBuilder().setBrokerId(broker).setPosition(0).build());
+    }
+
     void endsAt(int broker, long epoch, long position) {
         has(Presence.STORED, broker);
         positions.removeIf(earlier -> earlier.getBrokerId() == broker);

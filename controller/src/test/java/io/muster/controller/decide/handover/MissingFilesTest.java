@@ -74,7 +74,7 @@ class MissingFilesTest {
         List.of(1, 2, 3).forEach(id -> reports.endsAt(id, 0, 0));
         assertThat(leader()).isEqualTo(NONE);
         assertThat(DataProblems.missingFiles(cluster.decider.reloaded()))
-                .contains("files of d/0 are missing on brokers 1, 2");
+                .contains("files of d/0 are missing on brokers 1, 2", "alter d --unclean-election on", "end offset");
 
         reports.endsAt(3, 5, 10);
         assertThat(leader()).as("it was not complete").isEqualTo(NONE);
@@ -199,6 +199,66 @@ class MissingFilesTest {
         reports.has(Presence.STORED, 1);
         restart(1, false, true);
         assertThat(leader()).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void vanishedFilesAreAwaitedWithoutPositions(boolean isUnclean) {
+        stop(new DurableCluster(2, 1, 2));
+        restart(2, isUnclean, true);
+        restart(1, isUnclean, false);
+        reports.has(Presence.ABSENT, 2);
+        reports.vanished(1);
+        assertThat(leader()).isEqualTo(NONE);
+        assertThat(DataProblems.missingFiles(cluster.decider.image()))
+                .contains("missing on broker 1")
+                .doesNotContain("retention");
+
+        reports.has(Presence.STORED, 1);
+        restart(1, false, true);
+        assertThat(leader()).as("the age of an unflushed copy is unknown").isEqualTo(isUnclean ? NONE : 1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void consentEndsTheWaitForVanishedFiles(boolean byPolicy) {
+        stop(new DurableCluster(1, 1, 1));
+        cluster.pause(true);
+        restart(1, false, false);
+        reports.vanished(1);
+        cluster.pause(false);
+        assertThat(leader()).isEqualTo(NONE);
+
+        if (byPolicy) {
+            cluster.allowUncleanElections();
+        } else {
+            cluster.elect(DurableCluster.unclean(0));
+        }
+
+        assertThat(leader()).isEqualTo(1);
+        assertThat(unclean).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void oneVanishedCopyOfAReplicatedPartitionOutweighsListsThatMayBePartial(boolean hasPositions) {
+        stop(DurableCluster.replicated(3, 1));
+        List.of(1, 2, 3).forEach(id -> restart(id, false, false));
+        List.of(1, 2, 3).forEach(hasPositions ? reports::opensEmpty : reports::answers);
+        reports.vanished(3);
+
+        assertThat(leader()).isEqualTo(NONE);
+    }
+
+    @Test
+    void aListedEmptyLogOfACompleteReplicaShowsThatVanishedFilesWereEmpty() {
+        stop(DurableCluster.replicated(3, 1));
+        List.of(1, 2, 3).forEach(id -> restart(id, false, false));
+        List.of(1, 3).forEach(reports::opensEmpty);
+        reports.vanished(1, 3);
+        reports.endsAt(2, 0, 0);
+
+        assertThat(leader()).isNotEqualTo(NONE);
     }
 
     @Test

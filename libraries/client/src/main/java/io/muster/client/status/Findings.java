@@ -262,6 +262,9 @@ public final class Findings {
                     "muster partitions list --leaderless",
                     "MusterPartitionsLeaderless");
         }
+        if (!cluster.getLeadersWithoutApplication().isEmpty()) {
+            add(CRITICAL, cluster.getLeadersWithoutApplication(), "muster brokers list", "");
+        }
         if (!cluster.getForgottenCopies().isEmpty()) {
             add(WARNING, cluster.getForgottenCopies(), "muster brokers list", "");
         }

@@ -55,6 +55,15 @@ class FindingsTest {
     }
 
     @Test
+    void aResourceThatIsLedWithoutAnApplicationIsCritical() {
+        cluster.setLeadersWithoutApplication("Partitions of log are not served");
+        StatusReport judged = Findings.judge(report.clone(), failure, NOW_MS);
+
+        assertThat(judged.getHealth()).isEqualTo(Finding.Severity.CRITICAL);
+        assertThat(judged.getFindings(0).getSentence()).isEqualTo("Partitions of log are not served");
+    }
+
+    @Test
     void aWaitingNodeGetsItsCommandAndWarnsOnlyIfListed() {
         report.addNodesBuilder().setId(4).setListener("h4:9090").setAwaitsAddition(true);
         StatusReport spare = Findings.judge(report.clone(), failure, NOW_MS);

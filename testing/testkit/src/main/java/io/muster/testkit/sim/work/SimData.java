@@ -3,6 +3,7 @@ package io.muster.testkit.sim.work;
 import static io.muster.metadata.image.PartitionState.NONE;
 
 import io.muster.agent.Partition;
+import io.muster.agent.core.CreatedFiles;
 import io.muster.agent.core.LocalData;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.StateKind;
@@ -167,7 +168,11 @@ public final class SimData {
         OptionalLong logId = declares && stored.isEmpty()
                 ? OptionalLong.empty()
                 : machine.disk().dataLogId();
-        return new LocalData(dataId(machine.id()), stored, declares, true, logId, machine.disk()::setDataLogId);
+        CreatedFiles created = declares && files.declaresCompleteLists()
+                ? new SimCreatedFiles(machine.disk().createdFiles())
+                : CreatedFiles.UNTRACKED;
+        return new LocalData(
+                dataId(machine.id()), stored, declares, true, logId, machine.disk()::setDataLogId, created);
     }
 
     /** Changes whenever the application's data may have lost writes. */
@@ -429,6 +434,7 @@ public final class SimData {
             boolean needsList = isUnconfirmed || isRestart || data.isMissing(after.leader());
             List<Integer> complete = Stream.concat(data.completeCopies().stream(), data.hiddenCompleteCopies().stream())
                     .filter(id -> !needsList
+                            || (!isUnconfirmed && isKnownToBeHidden(data, before, id))
                             || (files.isAssumed(name(after), id)
                                     && data.isComplete(id)
                                     && (isUnconfirmed || before.hasReplica(id))))
@@ -446,6 +452,14 @@ public final class SimData {
             checkRemembered(data, before, after, applied);
             checkNewlyReady(data, before, after, applied);
         }
+    }
+
+    /** True if a complete list omits a last complete replica whose files still exist. */
+    private boolean isKnownToBeHidden(PartitionData data, PartitionState state, int broker) {
+        return files.declaresCompleteLists()
+                && data.isHidden(broker)
+                && state.isMissing(broker)
+                && !cloned.contains(broker);
     }
 
     static String staleElection(PartitionState granted, List<Integer> better) {

@@ -45,6 +45,13 @@ public final class SimFiles {
                 .toList();
     }
 
+    /** True if the application uses {@code DataDirectory.storedExactly}, which it does whenever its lists allow it. */
+    boolean declaresCompleteLists() {
+        return features.has(SimFeature.STORED_PARTITIONS)
+                && !features.has(SimFeature.PARTIAL_LISTS)
+                && !features.has(SimFeature.LAZY_FILES);
+    }
+
     /** A partial list omits the same third of the partitions on every broker. */
     public boolean isOmitted(Partition partition) {
         return features.has(SimFeature.PARTIAL_LISTS) && (partition.resourceId() + partition.number()) % 3 == 0;

@@ -1,8 +1,10 @@
 package io.muster.testkit.sim.world;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /**
  * The directory of one node, which survives its processes. It records how many processes were started on it, and, for a
@@ -11,6 +13,7 @@ import java.util.OptionalLong;
 public final class SimDisk {
     private String id;
     private final Map<String, Long> files = new HashMap<>();
+    private final Set<Map.Entry<Long, Integer>> createdFiles = new HashSet<>();
     private DiskState state = DiskState.WHOLE;
     private int starts;
     private int replacements;
@@ -62,10 +65,16 @@ public final class SimDisk {
         return files;
     }
 
+    /** Muster's record of the partitions that have had files here, as resource id and number; modifiable. */
+    public Set<Map.Entry<Long, Integer>> createdFiles() {
+        return createdFiles;
+    }
+
     /** Loses the application's data, and gives the directory a new id. */
     public void replace() {
         id += "+";
         files.clear();
+        createdFiles.clear();
         unbind();
         replacements++;
         uncleanStops = 0;

@@ -59,6 +59,17 @@ class MissingDataSimulationTest {
     }
 
     @Test
+    void aCompleteListCountsAsAPartialOne() {
+        assertCaught(
+                STALE,
+                Mix.of(store(SimFeature.DURABLE), Set.of(FaultKind.UNSEEN_FILES), Set.of()),
+                heartbeats(heartbeat -> heartbeat
+                        .getCopiesBuilder()
+                        .getReportsBuilderList()
+                        .forEach(CopyReport.Builder::clearVanished)));
+    }
+
+    @Test
     void aForgottenResourceIsCreatedAgain() {
         assertCaught(
                 "22: .* starts empty",
