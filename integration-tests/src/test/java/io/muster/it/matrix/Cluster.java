@@ -2,6 +2,7 @@ package io.muster.it.matrix;
 
 import static org.awaitility.Awaitility.await;
 
+import io.muster.DataDirectory;
 import io.muster.Muster;
 import io.muster.Workloads;
 import io.muster.agent.Workload;
@@ -14,6 +15,9 @@ import io.muster.client.restart.RestartScope;
 import io.muster.client.restart.RollingRestart;
 import io.muster.config.NodeKeys;
 import io.muster.config.ports.PortBlock;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
@@ -80,6 +84,7 @@ final class Cluster implements AutoCloseable {
             if (id > voters) {
                 builder.set("listener", address(id));
             }
+            builder.data(dataDirectory(id));
             Node node = new Node(id, failures::add);
             Map<String, Workload> workloads = new HashMap<>();
             for (Application application : applications) {
@@ -99,6 +104,17 @@ final class Cluster implements AutoCloseable {
         await().atMost(TIMEOUT)
                 .until(() ->
                         Objects.requireNonNull(nodes.get(id)).muster().health().isReady());
+    }
+
+    private DataDirectory dataDirectory(int id) {
+        try {
+            return DataDirectory.forced(Files.createDirectories(dir.resolve("data-" + id)))
+                    .storedExactly(applications.stream()
+                            .flatMap(application -> application.stored(id).stream())
+                            .toList());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Stops these nodes at the same time. */
