@@ -1,5 +1,8 @@
 package io.muster.quorum.engine;
 
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import io.muster.quorum.VoterPosition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -74,7 +77,12 @@ class RepeatedAppendTest {
                     second.onNext(replacing);
 
                     assertThat(replies.poll(2, TimeUnit.SECONDS)).isNull();
-                    assertThat(follower.log.reached().lastIndex()).isEqualTo(3);
+                    assertThat(ByteBuffer.wrap(Files.readAllBytes(follower.storage.committedMark())).getLong(2 * Long.BYTES))
+                            .as("the last index in the mark")
+                            .isEqualTo(3);
+                    assertThat(follower.log.reached())
+                            .as("it reports the end from before the truncation")
+                            .isEqualTo(new VoterPosition(TERM + 1, TERM, 7));
                 }
 
                 assertThat(acknowledged()).isEqualTo(5);

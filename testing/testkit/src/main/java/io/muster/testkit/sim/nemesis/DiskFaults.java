@@ -1,5 +1,6 @@
 package io.muster.testkit.sim.nemesis;
 
+import io.muster.quorum.admission.VoterClaim;
 import io.muster.agent.Partition;
 import io.muster.testkit.sim.node.SimCluster;
 import io.muster.testkit.sim.work.SimFeature;
@@ -37,16 +38,32 @@ final class DiskFaults {
                 && cluster.voterIds().stream().allMatch(v -> v == id || disk(v).state() == DiskState.WHOLE);
     }
 
-    /** Kills a voter, which restarts with an empty directory. */
+    /** Kills a voter, which restarts with an empty directory. Sometimes its volume was only not mounted, and returns later. */
     boolean wipe() {
         int id = victims.anyVoter();
         boolean wiped = mayDamage(id);
         if (wiped) {
+            if (disk(id).state() == DiskState.WHOLE && cluster.queue().nowNs() % 2 == 0) {
+                VoterClaim earlier = cluster.quorum().admission().claim(cluster.node(id).machine());
+                round.within(20_000, () -> remount(earlier));
+            }
             cluster.kill(id);
             cluster.quorum().blankDisk(id);
         }
         round.within(5000, () -> cluster.start(id));
         return wiped;
+    }
+
+    private void remount(VoterClaim earlier) {
+        int id = earlier.nodeId();
+        if (mayDamage(id)
+                && disk(id).state() == DiskState.WHOLE
+                && cluster.quorum().admission().wasReplaced(earlier)) {
+            cluster.kill(id);
+            cluster.quorum().blankDisk(id);
+            cluster.quorum().admission().remount(earlier);
+            cluster.start(id);
+        }
     }
 
     /** Kills a broker, which restarts without its data. */

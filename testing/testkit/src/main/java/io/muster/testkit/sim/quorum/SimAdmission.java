@@ -1,5 +1,6 @@
 package io.muster.testkit.sim.quorum;
 
+import org.jspecify.annotations.Nullable;
 import io.muster.config.Voter;
 import io.muster.metadata.image.Generation;
 import io.muster.net.HostPort;
@@ -53,6 +54,9 @@ public final class SimAdmission {
         Map<Integer, String> logHolders = Map.of();
         boolean awaitsAddition;
         String admittedIncarnation = "";
+        /** The last claim of a directory whose seat a newer one has taken. Its log no longer counts, so its disk is blank to the quorum. */
+        @Nullable
+        VoterClaim replaced;
 
         Directory(String id, List<Voter> listed) {
             this.id = id;
@@ -78,7 +82,7 @@ public final class SimAdmission {
     }
 
     private VoterClaim firstClaim(int id, String directory) {
-        return new VoterClaim(id, clusterId, directory, -1, "", VoterPosition.NONE, members.raftId(id), 0);
+        return new VoterClaim(id, clusterId, directory, -1, "", VoterPosition.NONE, members.raftId(id), 0, true);
     }
 
     /** The node gets a new directory. Its config has the original list, only itself, or a list without one of the others. */
@@ -92,8 +96,23 @@ public final class SimAdmission {
         directories.put(id, new Directory("directory-" + formats++, listed));
     }
 
+    /** The node's blank directory becomes its earlier one, which made that claim. */
+    public void remount(VoterClaim earlier) {
+        var directory = new Directory(earlier.directoryId(), initial);
+        directory.replaced = earlier;
+        directories.put(earlier.nodeId(), directory);
+    }
+
+    /** False while the voter that made this claim has its seat. */
+    public boolean wasReplaced(VoterClaim earlier) {
+        return !members.raftId(earlier.nodeId()).equals(earlier.raftId());
+    }
+
     /** What the voter of this node does now. An admitted one announces its start. */
     public Verdict judge(SimMachine node) {
+        if (directory(node.id()).replaced != null && !members.has(node.id())) {
+            format(node.id()); // the operator who removed the voter
+        }
         List<PeerLog> replies = replies(node);
         if (bugs.waitsForAllVoters() && replies.size() < members.size() - 1) {
             return new Verdict.Wait("planted");
@@ -111,6 +130,10 @@ public final class SimAdmission {
         own.awaitsAddition = decision.mustBeAdded();
         if (verdict instanceof Verdict.Admit) {
             show(node);
+        } else if (verdict instanceof Verdict.Rejoin) {
+            world.trace(() -> "voter " + node.id() + " moves its files aside");
+            format(node.id());
+            directory(node.id()).awaitsAddition = true;
         }
         return verdict;
     }
@@ -183,15 +206,15 @@ public final class SimAdmission {
     private StartingVoter self(SimMachine node) {
         Directory own = directory(node.id());
         VoterClaim claim = claim(node);
-        boolean isBlank = node.disk().state() == DiskState.BLANK;
+        boolean isBlank = node.disk().state() == DiskState.BLANK && own.replaced == null;
         boolean moved = node.disk().state() == DiskState.OLD && !bugs.numbersStartsByTheClock();
         PeerLog.Log log = isBlank
                 ? PeerLog.Log.blank(Generation.FIRST)
                 : new PeerLog.Log(false, claim.logId(), Generation.FIRST, members.seats(), 0, NewestVoters.UNKNOWN);
         // No index of its membership: a removed voter keeps running, as it does until it reaches a voter that knows of
-        // the removal.
+        // the removal. Only a replaced directory has one.
         var directory = new StartingVoter.Directory(
-                isBlank ? Stage.NEW : Stage.JOINED, -1, own.logHolders, moved, true, false, "place");
+                isBlank ? Stage.NEW : Stage.JOINED, own.replaced == null ? -1 : 0, own.logHolders, moved, true, false, "place");
         return new StartingVoter(claim, "", own.listed, isBlank ? own.listed : members.voters(), log, directory);
     }
 
@@ -207,11 +230,16 @@ public final class SimAdmission {
                 .toList();
     }
 
-    private VoterClaim claim(SimMachine node) {
+    public VoterClaim claim(SimMachine node) {
         int id = node.id();
         long start = bugs.numbersStartsByTheClock()
                 ? world.queue().nowNs()
                 : node.disk().starts();
+        VoterClaim replaced = directory(id).replaced;
+        if (replaced != null) {
+            return new VoterClaim(
+                    id, clusterId, replaced.directoryId(), start, node.incarnation(), replaced.reached(), replaced.raftId(), LOG_ID, true);
+        }
         if (node.disk().state() == DiskState.BLANK) {
             return new VoterClaim(id, clusterId, directory(id).id, start, node.incarnation(), VoterPosition.NONE);
         }
@@ -219,6 +247,6 @@ public final class SimAdmission {
                 0, 0, bugs.numbersStartsByTheClock() ? 0 : node.disk().held());
         long logId = node.disk().state() == DiskState.FOREIGN ? FOREIGN_LOG_ID : LOG_ID;
         return new VoterClaim(
-                id, clusterId, directory(id).id, start, node.incarnation(), reached, members.raftId(id), logId);
+                id, clusterId, directory(id).id, start, node.incarnation(), reached, members.raftId(id), logId, true);
     }
 }
