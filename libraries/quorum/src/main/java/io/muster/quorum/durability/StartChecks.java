@@ -137,6 +137,12 @@ public final class StartChecks {
         var reached = new VoterPosition(meta.map(RaftMeta::term).orElse(0L), last.term(), last.index());
         checkTail(storage, mark, reached);
         checkTerm(storage, mark, meta, reached);
+        if (RaftFiles.lacksStart(raft)) {
+            throw corrupt(
+                    storage,
+                    "No snapshot in " + raft
+                            + " covers the entries before its first log segment: the start of the log is lost");
+        }
         return TruncationRecord.read(storage).excuse(reached);
     }
 

@@ -1,10 +1,14 @@
 package io.muster.quorum.durability;
 
+import io.muster.error.ErrorCode;
+import io.muster.error.MusterException;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.storage.DurableFiles;
 import io.muster.metadata.storage.StorageDirectory;
 import io.muster.quorum.VoterPosition;
+import io.muster.quorum.files.DiskFailure;
 import io.muster.quorum.files.InterruptedInstall;
+import io.muster.quorum.files.ReplacedFiles;
 import io.muster.quorum.files.SegmentRepair;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,9 +21,23 @@ public final class StartRepairs {
     private StartRepairs() {}
 
     /**
+     * Completes or reverts interrupted moves of files. Call it before anything reads them, because they would look lost.
+     *
+     * @throws MusterException FAILED_PRECONDITION if the disk fails
+     */
+    public static void finishMoves(StorageDirectory storage) {
+        try {
+            ReplacedFiles.finishMove(storage);
+            InterruptedInstall.repair(storage.raftDirectory());
+        } catch (IOException e) {
+            throw new MusterException(ErrorCode.FAILED_PRECONDITION, DiskFailure.sentence(storage.path(), e), e);
+        }
+    }
+
+    /**
      * Changes nothing unless {@link StartChecks} passes.
      *
-     * @throws io.muster.error.MusterException like {@link StartChecks#check}
+     * @throws MusterException like {@link StartChecks#check}
      */
     public static void checkAndRepair(StorageDirectory storage) throws IOException {
         VoterPosition reached = StartChecks.check(storage);
@@ -37,7 +55,6 @@ public final class StartRepairs {
                     reached.term());
         }
         StoredConfiguration.repair(storage);
-        InterruptedInstall.repair(storage.raftDirectory());
         SegmentRepair.repair(storage.raftDirectory());
     }
 }

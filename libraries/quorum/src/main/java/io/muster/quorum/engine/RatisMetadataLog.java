@@ -32,7 +32,6 @@ import io.muster.quorum.files.DiskFailure;
 import io.muster.quorum.files.HistoryArchive;
 import io.muster.quorum.files.RaftFiles;
 import io.muster.quorum.files.RatisLogReader;
-import io.muster.quorum.files.ReplacedFiles;
 import io.muster.quorum.files.VoterMilestones;
 import io.muster.quorum.leadership.CommitTeller;
 import io.muster.quorum.leadership.DiskHandover;
@@ -134,7 +133,7 @@ public final class RatisMetadataLog implements MetadataLog {
      */
     public RatisMetadataLog(
             QuorumSettings settings, StorageDirectory storage, TransportSecurity security, HistoryRetention retention) {
-        ReplacedFiles.finishMove(storage);
+        StartRepairs.finishMoves(storage);
         this.settings = settings;
         this.retention = retention;
         this.security = security;

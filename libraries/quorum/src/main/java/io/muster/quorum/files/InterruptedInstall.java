@@ -1,5 +1,6 @@
 package io.muster.quorum.files;
 
+import io.muster.metadata.snapshot.SnapshotFile;
 import io.muster.metadata.storage.DurableFiles;
 import io.muster.metadata.storage.FileTree;
 import java.io.IOException;
@@ -10,16 +11,31 @@ import java.util.Optional;
 
 /**
  * Ratis installs a leader's snapshot in three steps: it moves {@code sm} aside, moves the new one in, and drops the old log. Version 3.3.0
- * does not go on after a crash between them. Stateless.
+ * does not go on after a crash between them. If the first step fails, it deletes the old snapshots instead. Stateless.
  */
 public final class InterruptedInstall {
     private InterruptedInstall() {}
 
-    /** Takes the first step back; {@link SegmentRepair} does the last. Call it before Ratis opens the directory. May itself be interrupted. */
+    /** Makes {@code sm} hold a snapshot that covers the start of the log; {@link SegmentRepair} does the last step. May itself be interrupted. */
     public static void repair(Path raftDirectory) throws IOException {
         for (Path group : RaftFiles.list(raftDirectory)) {
             putSnapshotsBack(group);
-            FileTree.delete(group.resolve("tmp")); // partly received snapshots, which Ratis never deletes
+            if (RaftFiles.lacksStart(raftDirectory)) {
+                installReceived(group);
+            }
+            FileTree.delete(group.resolve("tmp")); // Ratis never deletes the snapshots that it has not installed
+        }
+    }
+
+    /** Ratis deletes the old snapshots only after the new one and its configuration are on the disk. */
+    private static void installReceived(Path group) throws IOException {
+        Optional<RaftFiles.Snapshot> received = RaftFiles.list(group.resolve("tmp")).stream()
+                .flatMap(request -> RaftFiles.snapshotsIn(request).stream())
+                .max(Comparator.comparingLong(RaftFiles.Snapshot::index));
+        if (received.isPresent()) {
+            var unused = SnapshotFile.read(received.get().file());
+            FileTree.delete(group.resolve("sm"));
+            DurableFiles.publish(DurableFiles.parentOf(received.get().file()), group.resolve("sm"));
         }
     }
 

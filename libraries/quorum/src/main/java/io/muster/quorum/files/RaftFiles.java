@@ -86,6 +86,16 @@ public final class RaftFiles {
                 && segments(raftDirectory).stream().allMatch(segment -> LogSegmentReader.isEmpty(segment.file()));
     }
 
+    /** True if entries before the first segment are in no snapshot. */
+    public static boolean lacksStart(Path raftDirectory) {
+        List<Segment> segments = segments(raftDirectory);
+        long covered = snapshots(raftDirectory).stream()
+                .mapToLong(Snapshot::index)
+                .max()
+                .orElse(-1);
+        return !segments.isEmpty() && segments.get(0).firstIndex() > covered + 1;
+    }
+
     static List<Path> list(Path directory) {
         try (Stream<Path> files = Files.list(directory)) {
             return files.sorted().toList();

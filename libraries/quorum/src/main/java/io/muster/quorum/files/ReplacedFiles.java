@@ -1,7 +1,5 @@
 package io.muster.quorum.files;
 
-import io.muster.error.ErrorCode;
-import io.muster.error.MusterException;
 import io.muster.metadata.storage.DurableFiles;
 import io.muster.metadata.storage.StorageDirectory;
 import java.io.IOException;
@@ -25,18 +23,10 @@ public final class ReplacedFiles {
         return move(storage);
     }
 
-    /**
-     * Completes a move that a crash has interrupted. Call it before any of the voter's files is read.
-     *
-     * @throws MusterException FAILED_PRECONDITION if the disk fails
-     */
-    public static void finishMove(StorageDirectory storage) {
-        try {
-            if (Files.exists(storage.replacedDirectory().resolve(IN_PROGRESS))) {
-                var unused = move(storage);
-            }
-        } catch (IOException e) {
-            throw new MusterException(ErrorCode.FAILED_PRECONDITION, DiskFailure.sentence(storage.path(), e), e);
+    /** Completes a move that a crash has interrupted. */
+    public static void finishMove(StorageDirectory storage) throws IOException {
+        if (Files.exists(storage.replacedDirectory().resolve(IN_PROGRESS))) {
+            var unused = move(storage);
         }
     }
 

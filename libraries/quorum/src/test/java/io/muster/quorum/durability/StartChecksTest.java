@@ -191,6 +191,23 @@ class StartChecksTest {
         assertRefused("raft-meta cannot be read");
     }
 
+    /** If Ratis cannot move its snapshots aside, it deletes them before it moves the received one in. */
+    @Test
+    void aPurgedLogNeedsItsSnapshotOrOneThatWasReceived() throws Exception {
+        Node node = quorum.start(1);
+        quorum.awaitLeader(); // closes the first segment
+        node.log.takeSnapshot().toCompletableFuture().join();
+        quorum.stop(1);
+        Files.delete(RaftFiles.segments(storage.resolve("raft")).get(0).file());
+        Path received = Files.move(current.resolveSibling("sm"), dir.resolve("received"));
+        assertRefused("the start of the log is lost");
+
+        Files.move(
+                received, Files.createDirectory(current.resolveSibling("tmp")).resolve("snapshot-1"));
+        quorum.start(1);
+        assertServes();
+    }
+
     /** The first bytes of an entry of 1,000, in a segment that is preallocated. */
     private Path tear() throws IOException {
         byte[] torn = Arrays.copyOf(new byte[] {(byte) 0xe8, 7, 8, 1, 16, 121, 26, 5}, 4_096);

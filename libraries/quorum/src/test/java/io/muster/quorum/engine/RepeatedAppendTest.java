@@ -1,13 +1,13 @@
 package io.muster.quorum.engine;
 
-import java.nio.ByteBuffer;
-import java.nio.file.Files;
-import io.muster.quorum.VoterPosition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.muster.quorum.VoterPosition;
 import io.muster.quorum.engine.QuorumHarness.Node;
 import io.muster.quorum.wire.RatisIds;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
@@ -77,7 +77,8 @@ class RepeatedAppendTest {
                     second.onNext(replacing);
 
                     assertThat(replies.poll(2, TimeUnit.SECONDS)).isNull();
-                    assertThat(ByteBuffer.wrap(Files.readAllBytes(follower.storage.committedMark())).getLong(2 * Long.BYTES))
+                    assertThat(ByteBuffer.wrap(Files.readAllBytes(follower.storage.committedMark()))
+                                    .getLong(2 * Long.BYTES))
                             .as("the last index in the mark")
                             .isEqualTo(3);
                     assertThat(follower.log.reached())

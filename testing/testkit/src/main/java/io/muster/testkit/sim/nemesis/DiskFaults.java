@@ -1,7 +1,7 @@
 package io.muster.testkit.sim.nemesis;
 
-import io.muster.quorum.admission.VoterClaim;
 import io.muster.agent.Partition;
+import io.muster.quorum.admission.VoterClaim;
 import io.muster.testkit.sim.node.SimCluster;
 import io.muster.testkit.sim.work.SimFeature;
 import io.muster.testkit.sim.world.DiskState;
@@ -44,7 +44,8 @@ final class DiskFaults {
         boolean wiped = mayDamage(id);
         if (wiped) {
             if (disk(id).state() == DiskState.WHOLE && cluster.queue().nowNs() % 2 == 0) {
-                VoterClaim earlier = cluster.quorum().admission().claim(cluster.node(id).machine());
+                VoterClaim earlier =
+                        cluster.quorum().admission().claim(cluster.node(id).machine());
                 round.within(20_000, () -> remount(earlier));
             }
             cluster.kill(id);

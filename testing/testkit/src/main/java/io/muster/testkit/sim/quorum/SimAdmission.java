@@ -1,6 +1,5 @@
 package io.muster.testkit.sim.quorum;
 
-import org.jspecify.annotations.Nullable;
 import io.muster.config.Voter;
 import io.muster.metadata.image.Generation;
 import io.muster.net.HostPort;
@@ -27,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the real {@link StartDecision} for each voter, on its own list of voters and its records of the others, and checks the verdicts
@@ -214,7 +214,13 @@ public final class SimAdmission {
         // No index of its membership: a removed voter keeps running, as it does until it reaches a voter that knows of
         // the removal. Only a replaced directory has one.
         var directory = new StartingVoter.Directory(
-                isBlank ? Stage.NEW : Stage.JOINED, own.replaced == null ? -1 : 0, own.logHolders, moved, true, false, "place");
+                isBlank ? Stage.NEW : Stage.JOINED,
+                own.replaced == null ? -1 : 0,
+                own.logHolders,
+                moved,
+                true,
+                false,
+                "place");
         return new StartingVoter(claim, "", own.listed, isBlank ? own.listed : members.voters(), log, directory);
     }
 
@@ -238,7 +244,15 @@ public final class SimAdmission {
         VoterClaim replaced = directory(id).replaced;
         if (replaced != null) {
             return new VoterClaim(
-                    id, clusterId, replaced.directoryId(), start, node.incarnation(), replaced.reached(), replaced.raftId(), LOG_ID, true);
+                    id,
+                    clusterId,
+                    replaced.directoryId(),
+                    start,
+                    node.incarnation(),
+                    replaced.reached(),
+                    replaced.raftId(),
+                    LOG_ID,
+                    true);
         }
         if (node.disk().state() == DiskState.BLANK) {
             return new VoterClaim(id, clusterId, directory(id).id, start, node.incarnation(), VoterPosition.NONE);
