@@ -89,8 +89,11 @@ final class StoredConfiguration {
         }
     }
 
+    /** Avoids Ratis's temporary file, which another thread may rename at any time. */
     synchronized void store(LogEntryProto entry) throws IOException {
-        DurableFiles.write(file, entry.toByteArray());
+        Path next = file.resolveSibling(StartChecks.CONFIGURATION + ".next");
+        DurableFiles.write(next, entry.toByteArray());
+        DurableFiles.publish(next, file);
         keep(entry);
     }
 

@@ -110,6 +110,7 @@ class FailedWriteTest {
         first.append(null, 1, entries(first, 0, 1));
         await().until(() -> StartChecks.votersSince(node.storage) == 1);
         Path blocker = block(current().resolve("raft-meta.conf"));
+        Path retryBlocker = block(current().resolve("raft-meta.conf.next"));
 
         LogEntryProto smaller = first.configuration(2, 1, 2);
         first.append(entry(first, 1), 1, smaller);
@@ -119,9 +120,24 @@ class FailedWriteTest {
 
         quorum.stop(1);
         unblock(blocker);
+        unblock(retryBlocker);
         Node restarted = quorum.start(1);
         first.append(smaller, 2);
         await().until(() -> StartChecks.votersOnDisk(restarted.storage).size() == 2);
+    }
+
+    /** Ratis's updater thread may be storing an applied configuration when the last chunk arrives. */
+    @Test
+    void aSnapshotIsInstalledWhileRatisUsesItsTemporaryConfigurationFile() throws Exception {
+        Node node = quorum.start(1);
+        first.append(null, 1, entries(first, 0, 1));
+        await().until(() -> StartChecks.votersSince(node.storage) == 1);
+        var unused = block(current().resolve("raft-meta.conf"));
+
+        second.snapshot(9, second.configuration(5, 1, 2), true);
+
+        assertThat(StartChecks.votersOnDisk(node.storage)).hasSize(2);
+        assertThat(node.listener.failures).isEmpty();
     }
 
     /** The leader remembers the acknowledgement, and would refuse a voter that reports less. */
