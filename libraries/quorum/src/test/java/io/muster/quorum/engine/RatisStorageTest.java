@@ -59,7 +59,7 @@ class RatisStorageTest {
                 assertSoftly(softly -> {
                     softly.assertThat(syncedIn("pause", syncs)).anyMatch(name -> name.matches("snapshot\\.\\d+_\\d+"));
                     softly.assertThat(syncedIn("reinitialize", syncs)).contains("sm");
-                    softly.assertThat(syncedIn("noteConfiguration", syncs)).contains("current");
+                    softly.assertThat(syncedIn("verifyConfiguration", syncs)).contains("current");
                 });
             });
         }
