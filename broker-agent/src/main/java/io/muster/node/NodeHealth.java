@@ -17,7 +17,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The checks for {@code /livez}, {@code /readyz} and {@code /can-stop}. A node that is not alive should be restarted, so
+ * The checks for {@code /livez}, {@code /readyz}, {@code /rolloutz} and {@code /can-stop}. A node that is not alive should be restarted, so
  * {@code /livez} depends on this process only. A node that is not ready should be left running. {@code /can-stop} asks the
  * controller.
  */
@@ -52,6 +52,7 @@ final class NodeHealth {
         return Map.of(
                 "livez", livez(),
                 "readyz", readyz(),
+                "rolloutz", rolloutz(),
                 "can-stop", List.of(new HealthCheck("can-stop", stop::problem)));
     }
 
@@ -92,6 +93,16 @@ final class NodeHealth {
         }
         checks.add(HealthCheck.warning("facts_agree", facts::problem));
         checks.add(HealthCheck.warning("dns", NodeHealth::dnsProblem));
+        return checks;
+    }
+
+    /** Whether a rollout may continue with the next node. */
+    private List<HealthCheck> rolloutz() {
+        List<HealthCheck> checks = readyz();
+        if (agent != null) {
+            checks.add(new HealthCheck(
+                    "gate", () -> broker().map(AgentStatus::rolloutProblem).filter(why -> !why.isEmpty())));
+        }
         return checks;
     }
 

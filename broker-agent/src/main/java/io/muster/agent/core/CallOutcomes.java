@@ -1,6 +1,7 @@
 package io.muster.agent.core;
 
 import io.muster.agent.RetryLater;
+import io.muster.agent.core.FailedPartitions.Kind;
 import io.muster.logging.SafeLogger;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +48,9 @@ final class CallOutcomes {
             return;
         }
         retries.replicaFailed(replica, failure.reason(), nowNs);
+        reports.vitals()
+                .rollout()
+                .failed(replica, replica.target().leads() ? Kind.WORK : Kind.REPLICA, failure.reason(), nowNs);
         if (isLost) {
             reports.losses().add(replica, failure.reason());
         }
@@ -70,6 +74,11 @@ final class CallOutcomes {
             return;
         }
         retries.failed(replica, failure, nowNs);
+        OwnershipHandle ownership = replica.ownership();
+        boolean isLead = kind == CallbackKind.LEAD;
+        if (!isLead || (ownership != null && ownership.isValid())) { // otherwise the lead was cancelled
+            reports.vitals().rollout().failed(replica, isLead ? Kind.LEAD : Kind.REPLICA, failure.toString(), nowNs);
+        }
         listener.callbackFailed(replica.partition(), kind, failure);
         LOG.warn(
                 "Broker {}: {} of {} failed (attempt {}); next attempt in {} s: {}",
@@ -109,6 +118,7 @@ final class CallOutcomes {
         String reason = ownership.givenUpFor();
         if (reason != null) {
             retries.gaveUp(replica, reason, nowNs);
+            reports.vitals().rollout().failed(replica, Kind.WORK, "giveUp: " + reason, nowNs);
             reports.vitals().gaveUp(replica.partition(), reason, nowNs);
             LOG.warn("Broker {}: the application has given up {}: {}", me, replica.partition(), reason);
         }

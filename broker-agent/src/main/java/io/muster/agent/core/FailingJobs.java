@@ -4,14 +4,18 @@ import io.muster.rpc.v1.BrokerVitals;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** The open ownerships whose periodic job has failed several times in a row. They are only reported. Thread-safe. */
+/** The open ownerships whose periodic job has failed several times in a row. They are only reported. The {@link RolloutGate} sees every failed run. Thread-safe. */
 final class FailingJobs {
     private static final int FAILURES_MIN = 3;
 
     private final Map<OwnershipHandle, Streak> streaks = new ConcurrentHashMap<>();
+    /** The last failure since {@link #takeChanges}; empty if a job has only recovered. */
+    private final Map<OwnershipHandle, String> changes = new ConcurrentHashMap<>();
 
     /** @param last the partition and its last exception */
     private record Streak(int failures, String last) {}
@@ -19,11 +23,27 @@ final class FailingJobs {
     /** @param failure null if the run succeeded */
     void runEnded(OwnershipHandle ownership, @Nullable String failure) {
         if (failure == null) {
-            streaks.remove(ownership);
+            if (streaks.remove(ownership) != null) {
+                changes.putIfAbsent(ownership, "");
+            }
             return;
         }
         Streak first = new Streak(1, ApplicationText.line(ownership.partition() + ": " + failure));
         streaks.merge(ownership, first, (old, next) -> new Streak(Math.min(old.failures + 1, FAILURES_MIN), next.last));
+        if (!ownership.isClosed()) { // otherwise the release may have caused it
+            changes.put(ownership, "its job threw " + failure);
+        }
+    }
+
+    boolean hasLastRunFailed(OwnershipHandle ownership) {
+        return !streaks.isEmpty() && streaks.containsKey(ownership);
+    }
+
+    /** Passes on each ownership whose job has failed or recovered, with the last failure or an empty string. */
+    void takeChanges(BiConsumer<OwnershipHandle, String> action) {
+        changes.keySet().stream()
+                .sorted(Comparator.comparing(ownership -> ownership.partition().toString())) // a seed must replay
+                .forEachOrdered(ownership -> action.accept(ownership, Objects.requireNonNull(changes.remove(ownership))));
     }
 
     int count() {

@@ -22,8 +22,8 @@ final class NeverServedResources {
     private static final int RESOURCES_MAX = 20;
     private static final int PARTITIONS_MAX = 3;
     private static final int PRUNED_FROM = 1_000;
-    private static final long RETRY_NS = 60_000_000_000L;
-    private static final long RETRY_MAX_NS = 32 * RETRY_NS;
+    static final long RETRY_NS = 60_000_000_000L;
+    static final long RETRY_MAX_NS = 32 * RETRY_NS;
 
     private static final class Entry {
         private final String resource;

@@ -70,7 +70,7 @@ final class ReplicaSteps {
                 deadlines,
                 new HandOverConsent(clock::getAsLong, outputs.canDelayActions(), ownerships::limits),
                 new StartingLeads(settings, outputs::isQueued),
-                new VitalsReport(new NeverServedResources(settings)));
+                new VitalsReport(settings, replicas));
         this.calls = new ReplicaCalls(ownerships, replicated, reports, outputs);
         this.outcomes = new CallOutcomes(me, retries, reports, listener);
     }
@@ -80,6 +80,7 @@ final class ReplicaSteps {
         deadlines.registered(answer);
         reports.consent().registered(answer);
         reports.losses().registered(answer);
+        reports.vitals().rollout().registered(answer);
         convergeAll(inventory.registered(answer), nowNs);
     }
 

@@ -79,6 +79,7 @@ final class Reports {
         unready.update(replica, standing.registered() && becameUnready(replica));
         failing.update(replica, standing.mayLead() && !standing.leaving() && failsToLead(replica));
         noteFailure(replica, nowNs);
+        updateGate(replica, nowNs);
         led.update(replica, standing.mayLead() && leadsThoughSuspected(replica));
         // A promise for good: the image has taken the leadership away, so no ownership can begin at this epoch again.
         released.update(replica, standing.registered() && replica.hasReleased());
@@ -97,6 +98,15 @@ final class Reports {
         } else if (target.membership() == ReplicaTarget.Membership.ADDING && replica.failsToPrepare()) {
             vitals.neverServed().moveFailed(replica.partition().resourceId(), nowNs);
         }
+    }
+
+    private void updateGate(LocalReplica replica, long nowNs) {
+        AwaitedCall overdue = deadlines.overdue(replica);
+        if (overdue != null && !replica.isReleasing()) {
+            FailedPartitions.Kind kind = replica.target().leads() ? FailedPartitions.Kind.TIMEOUT : FailedPartitions.Kind.REPLICA;
+            vitals.rollout().failed(replica, kind, overdue.problem(), nowNs);
+        }
+        vitals.rollout().update(replica, nowNs);
     }
 
     /** The application can lead it, and the image does not say so yet. */

@@ -2,14 +2,16 @@ package io.muster.agent.core;
 
 import io.muster.agent.Partition;
 import io.muster.rpc.v1.BrokerVitals;
+import io.muster.rpc.v1.RolloutEvidence;
 import io.muster.rpc.v1.StatusUpdate;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports this broker's lapses, overlaps, give-ups, failing jobs, resources that it has never served, and its data directory when they change. Not thread-safe, except for
+ * Reports this broker's lapses, overlaps, give-ups, failing jobs, resources that it has never served, its rollout gate and its data directory when they change. Not thread-safe, except for
  * {@link #dataChecked} and {@link #jobs}.
  */
 final class VitalsReport {
@@ -23,12 +25,20 @@ final class VitalsReport {
     private final Deque<Long> giveUpsNs = new ArrayDeque<>();
     private final FailingJobs jobs = new FailingJobs();
     private final NeverServedResources neverServed;
+    private final RolloutGate rollout;
+    private RolloutEvidence sentEvidence = RolloutEvidence.getDefaultInstance();
     private String lastGiveUp = "";
     private volatile BrokerVitals space = BrokerVitals.getDefaultInstance();
     private @Nullable BrokerVitals sent;
 
-    VitalsReport(NeverServedResources neverServed) {
-        this.neverServed = neverServed;
+    /** @param replicas the live table */
+    VitalsReport(AgentSettings settings, Map<Partition, LocalReplica> replicas) {
+        this.neverServed = new NeverServedResources(settings);
+        this.rollout = new RolloutGate(settings, replicas, jobs);
+    }
+
+    RolloutGate rollout() {
+        return rollout;
     }
 
     NeverServedResources neverServed() {
@@ -75,6 +85,7 @@ final class VitalsReport {
 
     void repeatAll() {
         sent = null;
+        sentEvidence = RolloutEvidence.getDefaultInstance();
     }
 
     void fill(StatusUpdate.Builder update, long nowNs) {
@@ -83,11 +94,16 @@ final class VitalsReport {
                 .setRecentOverlaps(countSince(overlapsNs, nowNs - OVERLAP_WINDOW_NS))
                 .setRecentGiveUps(countSince(giveUpsNs, nowNs - GIVE_UP_WINDOW_NS))
                 .addAllNeverServed(neverServed.report(nowNs))
+                .setRollout(rollout.status())
                 .setLastGiveUp(giveUpsNs.isEmpty() ? "" : lastGiveUp)
                 .build();
         if (!vitals.equals(sent)) {
             sent = vitals;
             update.setVitals(vitals);
+        }
+        if (!rollout.evidence().equals(sentEvidence)) {
+            sentEvidence = rollout.evidence();
+            update.setRollout(sentEvidence);
         }
     }
 

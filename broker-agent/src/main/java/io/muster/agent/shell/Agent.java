@@ -151,7 +151,7 @@ public final class Agent implements AutoCloseable {
         this.leaseNs = core.leaseNs();
         this.releaseNs = core.releaseTime().toNanos();
         this.status =
-                new AgentStatus(AgentState.JOINING, "not started", -1, "", 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, "", "");
+                new AgentStatus(AgentState.JOINING, "not started", -1, "", 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, "", "", core.rollout().getProblem());
         this.thread = Threads.daemon("muster-agent-" + settings.nodeId(), this::run);
     }
 
@@ -268,7 +268,8 @@ public final class Agent implements AutoCloseable {
                 replicas.failing(),
                 replicas.waiting(),
                 core.addressProblem(),
-                core.serviceProblem());
+                core.serviceProblem(),
+                core.rollout().getProblem());
         if (state == AgentState.ACTIVE) {
             active.complete(null);
         } else if (state == AgentState.FAILED) {

@@ -22,6 +22,7 @@ import io.muster.agent.core.AgentState;
  * @param partitionsWaiting partitions whose application threw {@link io.muster.agent.RetryLater}
  * @param addressProblem why the controller cannot reach this broker at its advertised address, empty when it can
  * @param serviceProblem why this process is taken for a broken version, empty if it is not
+ * @param rolloutProblem why the rollout gate is closed, empty if it is open
  */
 public record AgentStatus(
         AgentState state,
@@ -40,7 +41,8 @@ public record AgentStatus(
         int partitionsFailing,
         int partitionsWaiting,
         String addressProblem,
-        String serviceProblem) {
+        String serviceProblem,
+        String rolloutProblem) {
     /** Milliseconds of lease left at {@code nowNs}; 0 when there is none. */
     public long leaseLeftMs(long nowNs) {
         return Math.max(0, (leaseUntilNanos - nowNs) / 1_000_000);

@@ -43,7 +43,7 @@ public final class StatusSite implements Site, AutoCloseable {
                     404,
                     "The status page is disabled, which is the default if TLS is required and HTTP is plaintext. Set "
                             + StatusPageKeys.ENABLED.name()
-                            + "=true to enable it. Other routes: /metrics, /routes, /livez, /readyz, /can-stop\n")))
+                            + "=true to enable it. Other routes: /metrics, /routes, /livez, /readyz, /rolloutz, /can-stop\n")))
             : Optional.empty();
 
     private static final String PREFIX = "/status/";

@@ -15,6 +15,7 @@ import io.muster.rpc.v1.LeaseRequest;
 import io.muster.rpc.v1.OptionalReleases;
 import io.muster.rpc.v1.RefusalCode;
 import io.muster.rpc.v1.Registered;
+import io.muster.rpc.v1.RolloutVerdict;
 import io.muster.rpc.v1.SessionDown;
 import io.muster.rpc.v1.SessionRefused;
 import io.muster.rpc.v1.SessionUp;
@@ -62,6 +63,9 @@ final class AgentRig implements AgentOutputs, AgentListener {
     /** What the controller says of optional hand-overs; null for one of an earlier release. */
     @Nullable
     OptionalReleases optionalReleases;
+
+    /** What the controller says to the rollout gate; null for one of an earlier release. */
+    RolloutVerdict.@Nullable Builder rollout;
 
     final AgentSettings settings;
     final AgentCore core;
@@ -261,6 +265,7 @@ final class AgentRig implements AgentOutputs, AgentListener {
                         .setRecordsLostReplicas(!controllerIsOlder)
                         .setRetriesFailedLeads(!controllerIsOlder)
                         .setAcceptsHandOverOffers(!controllerIsOlder)
+                        .setJudgesRollouts(rollout != null)
                         .setControllerEpoch(1)
                         .setHeartbeatIntervalMs(500)
                         .addAllLeaderlessResources(leaderlessResources)
@@ -272,6 +277,9 @@ final class AgentRig implements AgentOutputs, AgentListener {
         LeaseRenewal.Builder renewal = LeaseRenewal.newBuilder();
         if (optionalReleases != null) {
             renewal.setOptionalReleases(optionalReleases);
+        }
+        if (rollout != null) {
+            renewal.setRollout(rollout);
         }
         return renewal.setSequence(sequence)
                 .setLeaseMs(2000)

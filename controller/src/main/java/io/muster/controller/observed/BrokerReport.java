@@ -1,5 +1,6 @@
 package io.muster.controller.observed;
 
+import io.muster.client.status.RolloutGates;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.rpc.v1.BrokerPace;
 import io.muster.rpc.v1.BrokerVitals;
@@ -9,6 +10,7 @@ import io.muster.rpc.v1.StatusUpdate;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +30,8 @@ public record BrokerReport(
         @Nullable BrokerVitals vitals,
         BrokerPace pace,
         BrokerConditions conditions,
-        ReplicaProgress progress) {
+        ReplicaProgress progress,
+        RolloutReport rollout) {
     /** A broker's image may still have this many partitions, and a hundredth as many resources, that the controller has deleted. */
     private static final int DELETED_PARTITIONS_MAX = 4_000_000;
 
@@ -43,7 +46,8 @@ public record BrokerReport(
                 null,
                 BrokerPace.getDefaultInstance(),
                 BrokerConditions.NONE,
-                ReplicaProgress.NONE);
+                ReplicaProgress.NONE,
+                RolloutReport.NONE);
     }
 
     /** This report with the changes of the next heartbeat. */
@@ -61,11 +65,27 @@ public record BrokerReport(
                 update.hasVitals() ? update.getVitals() : vitals,
                 update.hasPace() ? update.getPace() : pace,
                 conditions.with(update.getReplicasList(), nowNs),
-                progress.with(heartbeat, nowNs));
+                progress.with(heartbeat, nowNs),
+                rollout.with(heartbeat));
     }
 
     public List<NeverServed> neverServed() {
         return vitals == null ? List.of() : vitals.getNeverServedList();
+    }
+
+    /** The resources with which it may ask to be tried again. */
+    List<NeverServed> retries() {
+        List<NeverServed> ofGate = rollout.evidence().getRetriesList();
+        return ofGate.isEmpty()
+                ? neverServed()
+                : Stream.concat(neverServed().stream(), ofGate.stream()).toList();
+    }
+
+    /** True if its next renewal must say how its failures are judged, or whether its rollout gate may open. */
+    public boolean awaitsVerdict() {
+        return !neverServed().isEmpty()
+                || !rollout.failures().isEmpty()
+                || (vitals != null && vitals.hasRollout() && !RolloutGates.isOpen(vitals.getRollout()));
     }
 
     /** False if it lists far more than the cluster has; the session must end, so that the controller's memory stays bounded. */

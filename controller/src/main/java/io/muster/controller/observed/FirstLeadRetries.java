@@ -17,7 +17,8 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 
 /**
- * Chooses one partition with which a broker is tried again, if it has never served a resource that others serve. That tells a broken
+ * Chooses one partition with which a broker is tried again, if it has never served a resource that others serve, or not long enough for its
+ * rollout gate. That tells a broken
  * version from an outage that ended between two leaders. The first retry does not wait while the broker is avoided. Only {@link #report} is
  * thread-safe.
  */
@@ -36,10 +37,10 @@ final class FirstLeadRetries {
 
     /** By slot, the broker that is to lead the partition until the outcome is known. */
     Map<Integer, Integer> choose(Observation observation, BrokerIndex brokers) {
-        suspected.removeIf(id -> observation.neverServed(id).isEmpty());
+        suspected.removeIf(id -> observation.retries(id).isEmpty());
         Map<Integer, Integer> retries = new TreeMap<>();
         for (int id : suspected) {
-            observation.neverServed(id).stream()
+            observation.retries(id).stream()
                     .filter(NeverServed::getWantsRetry)
                     .flatMap(resource -> choose(observation, brokers, id, resource).stream())
                     .findFirst()

@@ -1,5 +1,6 @@
 package io.muster.controller.observed;
 
+import io.muster.client.status.RolloutGates;
 import io.muster.controller.placement.Evidence;
 import io.muster.controller.placement.Handlers;
 import io.muster.controller.placement.Owners;
@@ -10,6 +11,7 @@ import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.resource.Resource;
 import io.muster.rpc.v1.BrokerPace;
 import io.muster.rpc.v1.BrokerStatus;
+import io.muster.rpc.v1.BrokerVitals;
 import io.muster.rpc.v1.LeaseRenewal;
 import io.muster.rpc.v1.NeverServed;
 import io.muster.rpc.v1.PartitionStatus;
@@ -17,6 +19,7 @@ import io.muster.rpc.v1.PartitionStatus.Service;
 import io.muster.rpc.v1.PrepareProgress;
 import io.muster.rpc.v1.ReplicaStatus;
 import io.muster.rpc.v1.ReplicaStatus.State;
+import io.muster.rpc.v1.RolloutStatus;
 import java.util.Arrays;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
@@ -123,9 +126,23 @@ public final class Observation implements Evidence {
         return broker(id).isHeard() ? broker(id).report().neverServed() : List.of();
     }
 
-    /** The controller's answer to {@link #neverServed}, as fields of a renewal. */
-    public LeaseRenewal judgeNeverServed(int id) {
+    List<NeverServed> retries(int id) {
+        return broker(id).isHeard() ? broker(id).report().retries() : List.of();
+    }
+
+    @Override
+    public Optional<RolloutStatus> failedGate(int id) {
+        return Optional.ofNullable(broker(id).report().vitals())
+                .map(BrokerVitals::getRollout)
+                .filter(gate -> broker(id).isHeard() && RolloutGates.hasFailed(gate));
+    }
+
+    /** The controller's answer to {@link #neverServed} and to the broker's rollout gate, as fields of a renewal. */
+    public LeaseRenewal verdicts(int id) {
         LeaseRenewal.Builder answer = LeaseRenewal.newBuilder();
+        image.broker(id)
+                .filter(registered -> broker(id).isHeard())
+                .ifPresent(registered -> answer.setRollout(source.rollouts().judge(this, registered)));
         for (NeverServed resource : neverServed(id)) {
             long resourceId = resource.getResourceId();
             if (image.resource(resourceId).isEmpty()) {

@@ -40,6 +40,7 @@ public final class ObservedStatus {
     private final OwnerRequests ownerRequests = new OwnerRequests(optionalHandOvers::isOrdered);
     private final FailureTracker recentFailures = new FailureTracker(ownerRequests.waiting());
     private final ServiceHistory history = new ServiceHistory();
+    private final RolloutJudge rollouts;
     private volatile long sampledNs;
     private volatile long intervalNs = SAMPLE_INTERVAL_NS;
 
@@ -48,7 +49,9 @@ public final class ObservedStatus {
             LongSupplier leaseNs,
             DepartedBrokers departed,
             @Nullable RecentGrants grants,
+            long termOffset,
             long nowNs) {
+        this.rollouts = new RolloutJudge(termOffset, reports);
         this.departed = departed;
         this.liveness = liveness;
         this.leaseNs = leaseNs;
@@ -59,7 +62,7 @@ public final class ObservedStatus {
 
     /** For a follower, which hears no broker and finds none silent. */
     public static ObservedStatus none(BiFunction<Integer, Long, BrokerLiveness> liveness, DepartedBrokers departed) {
-        return new ObservedStatus(liveness, () -> 0, departed, null, 0);
+        return new ObservedStatus(liveness, () -> 0, departed, null, 0, 0);
     }
 
     /** For a term that begins with {@code image}. */
@@ -69,7 +72,7 @@ public final class ObservedStatus {
             DepartedBrokers departed,
             MetadataImage image,
             long nowNs) {
-        return new ObservedStatus(liveness, leaseNs, departed, new RecentGrants(image.nextOffset()), nowNs);
+        return new ObservedStatus(liveness, leaseNs, departed, new RecentGrants(image.nextOffset()), image.nextOffset(), nowNs);
     }
 
     /** A heartbeat of the broker's current session has arrived. */
@@ -78,7 +81,10 @@ public final class ObservedStatus {
         if (before == null || !before.pace().equals(report.pace())) {
             ownerRequests.roomChanged();
         }
-        recentFailures.reportNeverServed(broker, report.neverServed());
+        if (before != null && before.brokerEpoch() != report.brokerEpoch()) {
+            rollouts.replaced(broker, before);
+        }
+        recentFailures.reportNeverServed(broker, report.retries());
         report.leaseLostNs().ifPresent(lostNs -> outagesNs.putIfAbsent(broker, Math.max(0, startNs - lostNs)));
     }
 
@@ -106,6 +112,10 @@ public final class ObservedStatus {
         return refused.current(nowNs);
     }
 
+    RolloutJudge rollouts() {
+        return rollouts;
+    }
+
     DepartedBrokers departed() {
         return departed;
     }
@@ -120,6 +130,7 @@ public final class ObservedStatus {
                 reports.remove(before.id());
                 outagesNs.remove(before.id());
                 ownerRequests.forget(before.id());
+                rollouts.forget(before.id());
             }
         }
     }

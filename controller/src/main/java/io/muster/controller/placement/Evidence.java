@@ -4,7 +4,9 @@ import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.rpc.v1.BrokerPace;
 import io.muster.rpc.v1.NeverServed;
+import io.muster.rpc.v1.RolloutStatus;
 import java.util.List;
+import java.util.Optional;
 
 /** What brokers currently confirm, as opposed to what the log lists. Decisions about data rest on it. */
 public interface Evidence {
@@ -58,6 +60,11 @@ public interface Evidence {
     /** The resources that a responding broker has failed to lead, and has not served since it started. */
     default List<NeverServed> neverServed(int broker) {
         return List.of();
+    }
+
+    /** The rollout gate of a responding broker, if a failure has closed it. */
+    default Optional<RolloutStatus> failedGate(int broker) {
+        return Optional.empty();
     }
 
     default Owners owners() {

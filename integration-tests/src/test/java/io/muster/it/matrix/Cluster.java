@@ -94,6 +94,10 @@ final class Cluster implements AutoCloseable {
 
     /** {@code muster restart run}, for all nodes. */
     RestartReport restartRun() {
+        return restartRun(TIMEOUT);
+    }
+
+    RestartReport restartRun(Duration limit) {
         RestartPlan plan = RestartPlan.of(
                 Answers.await(admin.listBrokers()),
                 Answers.await(admin.describeQuorum()),
@@ -102,7 +106,7 @@ final class Cluster implements AutoCloseable {
             stop(Muster::close, broker.getId());
             start(broker.getId());
         };
-        return new RollingRestart(admin, restarter, (step, ids, waitsFor) -> {}, TIMEOUT).run(plan);
+        return new RollingRestart(admin, restarter, (step, ids, waitsFor) -> {}, limit).run(plan);
     }
 
     Collection<Node> nodes() {

@@ -72,7 +72,7 @@ public final class NodeKeys {
             "http.listener",
             KeyTypes.endpoint(),
             Role.ALL,
-            "The address that serves the status page, `/metrics`, `/routes`, `/livez`, `/readyz` and `/can-stop` over HTTP. If it is not set, "
+            "The address that serves the status page, `/metrics`, `/routes`, `/livez`, `/readyz`, `/rolloutz` and `/can-stop` over HTTP. If it is not set, "
                     + "they are not served. `/readyz?verbose` also reports settings that differ between nodes (`facts_agree`); "
                     + "they do not make the node unready.");
 

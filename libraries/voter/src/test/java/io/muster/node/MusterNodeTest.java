@@ -52,6 +52,9 @@ class MusterNodeTest {
             assertThat(get(cluster.httpPort(1), "/readyz?verbose"))
                     .contains("[+]broker_unfenced ok")
                     .contains("passed");
+            await().atMost(SOON)
+                    .untilAsserted(() -> assertThat(get(cluster.httpPort(1), "/rolloutz?verbose"))
+                            .contains("[+]broker_unfenced ok", "[+]gate ok", "passed"));
             assertThat(get(cluster.httpPort(1), "/livez")).isEqualTo("ok\n");
             String metrics = get(cluster.httpPort(1), "/metrics");
             assertThat(Promtool.complaints(metrics)).isEmpty();

@@ -10,6 +10,7 @@ import io.muster.error.MusterException;
 import io.muster.exit.ExitHandler;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -43,7 +44,8 @@ import org.springframework.util.ClassUtils;
  * <p>Properties: see {@link MemberProperties}. For tests, {@code muster.dev=true} starts a temporary cluster, and
  * {@code muster.enabled=false} turns everything off.
  * {@code management.health.muster.enabled=false} omits the indicator. Listing {@code musterReadiness} in
- * {@code management.endpoint.health.group.readiness.include} makes a rollout wait for the member; see {@link RolloutReadiness}.
+ * {@code management.endpoint.health.group.readiness.include} makes a rollout wait for the member, and {@code musterRollout} also for its
+ * rollout gate; see {@link RolloutReadiness}.
  */
 @AutoConfiguration
 @ConditionalOnClass(Muster.class)
@@ -128,6 +130,22 @@ public class MusterAutoConfiguration {
         }
     }
 
+    /** True if the application lists {@code musterRollout} in any health group. */
+    static final class OnRolloutGroup implements Condition {
+        @Override
+        public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+            return Binder.get(context.getEnvironment())
+                    .bind("management.endpoint.health.group", Bindable.mapOf(String.class, HealthGroup.class))
+                    .orElse(Map.of())
+                    .values()
+                    .stream()
+                    .anyMatch(group -> group.include() != null && group.include().contains("musterRollout"));
+        }
+    }
+
+    /** The part of a health group's properties that {@link OnRolloutGroup} reads. */
+    record HealthGroup(@Nullable Set<String> include) {}
+
     /** Only for applications that have the actuator of Spring Boot 3. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(name = "org.springframework.boot.actuate.health.HealthIndicator")
@@ -142,7 +160,13 @@ public class MusterAutoConfiguration {
         @Bean
         @Conditional(OnReadinessGroup.class)
         MusterHealthIndicator musterReadinessHealthIndicator(MemberLifecycle lifecycle) {
-            return new MusterHealthIndicator(new RolloutReadiness(lifecycle));
+            return new MusterHealthIndicator(new RolloutReadiness(lifecycle, false));
+        }
+
+        @Bean
+        @Conditional(OnRolloutGroup.class)
+        MusterHealthIndicator musterRolloutHealthIndicator(MemberLifecycle lifecycle) {
+            return new MusterHealthIndicator(new RolloutReadiness(lifecycle, true));
         }
     }
 
@@ -160,7 +184,13 @@ public class MusterAutoConfiguration {
         @Bean
         @Conditional(OnReadinessGroup.class)
         Boot4HealthIndicator musterReadinessHealthIndicator(MemberLifecycle lifecycle) {
-            return new Boot4HealthIndicator(new RolloutReadiness(lifecycle));
+            return new Boot4HealthIndicator(new RolloutReadiness(lifecycle, false));
+        }
+
+        @Bean
+        @Conditional(OnRolloutGroup.class)
+        Boot4HealthIndicator musterRolloutHealthIndicator(MemberLifecycle lifecycle) {
+            return new Boot4HealthIndicator(new RolloutReadiness(lifecycle, true));
         }
     }
 }

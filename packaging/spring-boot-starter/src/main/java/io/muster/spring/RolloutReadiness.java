@@ -2,6 +2,7 @@ package io.muster.spring;
 
 import io.muster.Health;
 import io.muster.Muster;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -11,10 +12,13 @@ import java.util.function.Supplier;
  */
 final class RolloutReadiness implements Supplier<MemberHealth> {
     private final MemberLifecycle lifecycle;
+    private final boolean isGated;
     private volatile boolean wasReady;
 
-    RolloutReadiness(MemberLifecycle lifecycle) {
+    /** @param isGated it is also down while the {@linkplain Muster#rolloutProblem rollout gate} is closed */
+    RolloutReadiness(MemberLifecycle lifecycle, boolean isGated) {
         this.lifecycle = lifecycle;
+        this.isGated = isGated;
     }
 
     @Override
@@ -23,14 +27,23 @@ final class RolloutReadiness implements Supplier<MemberHealth> {
     }
 
     private MemberHealth judge(Muster member) {
+        Health health = readiness(member);
+        List<String> problems = new ArrayList<>(health.problems());
+        if (isGated) {
+            member.rolloutProblem().ifPresent(why -> problems.add("gate: " + why));
+        }
+        return MemberHealth.of(new Health(problems.isEmpty(), problems, health.warnings()));
+    }
+
+    private Health readiness(Muster member) {
         if (wasReady) {
             List<String> problems = member.serviceProblem().stream().toList();
-            return MemberHealth.of(new Health(problems.isEmpty(), problems, List.of()));
+            return new Health(problems.isEmpty(), problems, List.of());
         }
         Health health = member.health();
         if (health.isReady()) {
             wasReady = true;
         }
-        return MemberHealth.of(health);
+        return health;
     }
 }

@@ -68,7 +68,7 @@ class DocumentedYamlTest {
                         assertThat(work.leader())
                                 .succeedsWithin(Duration.ofSeconds(30))
                                 .isEqualTo(1);
-                        assertThat(application).hasBean("musterReadinessHealthIndicator");
+                        assertThat(application).hasBean("musterRolloutHealthIndicator");
                     });
         }
     }

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.actuate.health.HealthIndicator;
@@ -204,6 +205,19 @@ class MusterAutoConfigurationTest {
                     await().atMost(SOON).until(() -> health.health().getStatus().equals(Status.DOWN));
                     assertThat(gate.health().getStatus()).as("once passed").isEqualTo(Status.UP);
                 });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"readiness.include=readinessState, musterRollout", "deploy.include[0]=musterRollout"})
+    void theRolloutIndicatorExistsOnlyIfAGroupListsIt(String group) {
+        ApplicationContextRunner member = applications
+                .withBean("work", Workload.class, () -> new Work("work"))
+                .withPropertyValues("management.endpoint.health.group.other.show-details=always");
+        member.run(application -> assertThat(application).doesNotHaveBean("musterRolloutHealthIndicator"));
+        member.withPropertyValues("management.endpoint.health.group." + group).run(application -> {
+            HealthIndicator gate = application.getBean("musterRolloutHealthIndicator", HealthIndicator.class);
+            await().atMost(SOON).until(() -> gate.health().getStatus().equals(Status.UP));
+        });
     }
 
     @Test

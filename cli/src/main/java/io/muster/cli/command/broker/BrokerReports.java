@@ -1,10 +1,12 @@
 package io.muster.cli.command.broker;
 
 import io.muster.cli.output.Facts;
+import io.muster.client.status.RolloutGates;
 import io.muster.controller.decide.Sentences;
 import io.muster.rpc.v1.BrokerInfo;
 import io.muster.rpc.v1.BrokerStatus;
 import io.muster.rpc.v1.BrokerVitals;
+import io.muster.rpc.v1.RolloutStatus;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -35,6 +37,10 @@ public final class BrokerReports {
                 .collect(Collectors.joining(", "));
     }
 
+    private static String gate(RolloutStatus gate) {
+        return gate.getState() + (gate.getProblem().isEmpty() ? "" : ": " + gate.getProblem());
+    }
+
     static String dataFree(BrokerInfo broker) {
         BrokerVitals vitals = broker.getObserved().getVitals();
         return vitals.getDataTotalBytes() == 0
@@ -52,6 +58,7 @@ public final class BrokerReports {
         facts.add("Failing", isCurrent || status.getFailingReplicas() > 0 ? status.getFailingReplicas() : "")
                 .add("Stuck", isCurrent || status.getStuckReplicas() > 0 ? status.getStuckReplicas() : "")
                 .add("NeverServed", isCurrent ? neverServed(status) : "")
+                .add("RolloutGate", RolloutGates.of(broker).map(BrokerReports::gate).orElse(""))
                 .add("FailingJob", isCurrent ? status.getVitals().getJobFailure() : "")
                 .add("Lapses", status.hasVitals() ? status.getVitals().getRecentLapses() + " in 5 minutes" : "")
                 .add("Overlaps", status.hasVitals() ? status.getVitals().getRecentOverlaps() + " in 24 hours" : "")

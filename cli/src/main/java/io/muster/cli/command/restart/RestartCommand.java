@@ -64,8 +64,9 @@ public final class RestartCommand extends GroupCommand {
             name = "run",
             description = {
                 "Restart brokers with your own command. Each batch waits until it can stop safely, and hands over its "
-                        + "leaderships first. They move back when the brokers have rejoined with all replicas ready.",
-                "Stops on Ctrl-C or at the first broker that does not rejoin, and prints the command to resume."
+                        + "leaderships first. They move back when the brokers have rejoined with all replicas ready. "
+                        + "The next batch waits for their rollout gates.",
+                "Stops on Ctrl-C or at the first broker that does not rejoin or pass its gate, and prints the command to resume."
             })
     static final class Run implements Callable<Integer> {
         @Spec
@@ -91,7 +92,8 @@ public final class RestartCommand extends GroupCommand {
                 converter = DurationConverter.class,
                 defaultValue = "5m",
                 description =
-                        "Timeout for a batch to become safe to stop, and again for it to rejoin: 90s, 10m. Default: "
+                        "Timeout for a batch to become safe to stop, and again for it to rejoin: 90s, 10m. The 10 s of "
+                                + "the rollout gate do not count. Default: "
                                 + "${DEFAULT-VALUE}.")
         private Duration timeout = Duration.ofMinutes(5);
 

@@ -1,6 +1,7 @@
 package io.muster.controller.decide.operation;
 
 import io.muster.client.status.BrokerHealth;
+import io.muster.client.status.RolloutGates;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.KnownBrokers;
 import io.muster.controller.decide.Sentences;
@@ -12,6 +13,7 @@ import io.muster.controller.placement.MoveBudget;
 import io.muster.error.MusterException;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.resource.Resource;
 import io.muster.rpc.v1.NeverServed;
 import java.util.ArrayList;
@@ -82,25 +84,34 @@ public final class StopCheck {
                     .forEach(this::check);
         }
         if (waitsForMoves) {
-            checkDeploy(image);
+            checkDeploy();
         }
     }
 
     /** A broker with a broken version may stop, and no other that could do its work. A cordon takes it out of the deploy. */
-    private void checkDeploy(MetadataImage image) {
+    private void checkDeploy() {
         for (int b = 0; b < brokers.size(); b++) {
             int id = brokers.id(b);
             if (stopping.contains(id) || !brokers.isLive(b) || brokers.use(b) != BrokerUse.OPEN) {
                 continue;
             }
             servedOnlyElsewhere(id)
-                    .filter(failed -> image.resource(failed.getResourceId())
-                            .filter(resource -> stopping.stream().anyMatch(other -> couldServe(other, resource)))
-                            .isPresent())
+                    .filter(failed -> isNeededFor(failed.getResourceId()))
                     .findFirst()
-                    .ifPresent(failed -> object(BrokerHealth.describe("broker " + id, failed)
-                            + "; correct, restart or cordon that broker first"));
+                    .map(failed -> BrokerHealth.describe("broker " + id, failed)
+                            + "; correct, restart or cordon that broker first")
+                    .or(() -> evidence.failedGate(id)
+                            .filter(gate -> gate.getFailedResourcesList().stream().anyMatch(this::isNeededFor))
+                            .map(gate -> RolloutGates.describe("broker " + id, gate)))
+                    .ifPresent(this::object);
         }
+    }
+
+    /** True if a stopping broker could serve the resource. */
+    private boolean isNeededFor(long resourceId) {
+        return image.resource(resourceId)
+                .filter(resource -> stopping.stream().anyMatch(id -> couldServe(id, resource)))
+                .isPresent();
     }
 
     private Stream<NeverServed> servedOnlyElsewhere(int id) {
@@ -112,7 +123,8 @@ public final class StopCheck {
                 && !resource.isPaused()
                 && brokers.handlesById(id, resource)
                 && brokers.broker(brokers.indexOf(id)).carries(resource.requiredTags())
-                && servedOnlyElsewhere(id).findAny().isEmpty();
+                && servedOnlyElsewhere(id).findAny().isEmpty()
+                && evidence.failedGate(id).isEmpty();
     }
 
     private void check(PartitionState state) {
@@ -143,11 +155,21 @@ public final class StopCheck {
                 && !state.resource().isPaused()
                 && unconfirmed.stream().noneMatch(evidence::isResponding)
                 && !reserveAnotherLeader(state)) {
-            object(name + " would have no leader: no other broker may lead it"
-                    + (hostAmong(brokers.fullDestinations(state), state).isPresent()
-                            ? " within its replica limit"
-                            : ""));
+            object(name + " would have no leader: no other broker may lead it" + whyNoOtherLeader(state));
         }
+    }
+
+    private String whyNoOtherLeader(PartitionState state) {
+        if (hostAmong(brokers.fullDestinations(state), state).isPresent()) {
+            return " within its replica limit";
+        }
+        List<Broker> others = image.brokerStream()
+                .filter(broker -> !stopping.contains(broker.id()) && broker.hasApplication())
+                .toList();
+        String resource = state.resource().name();
+        return !others.isEmpty() && others.stream().allMatch(broker -> broker.workload().excludes(resource))
+                ? "; if a release has removed its workload for good, run 'muster resources delete " + resource + "'"
+                : "";
     }
 
     /** False if no broker that stays could lead the partition. One that has no replica of it needs room. */

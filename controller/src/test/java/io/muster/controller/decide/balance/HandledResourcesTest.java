@@ -211,6 +211,19 @@ class HandledResourcesTest {
     }
 
     @Test
+    void theLastBrokerOfALeftoverResourceNamesItsDeletion() {
+        join(1, only("orders", "mail"));
+        join(2, only("orders"));
+        create("mail", 1, 1, StateKind.STATE_NONE);
+        decider.settle();
+
+        assertThat(new StopCheck(decider.image(), Voters.NONE, Set.of(1), decider.context()).reasons())
+                .singleElement()
+                .asString()
+                .contains("mail/0 would have no leader", "'muster resources delete mail'");
+    }
+
+    @Test
     void aBrokenBrokerBlocksOnlyTheStopOfBrokersThatCouldServeItsResource() {
         join(1, ALL);
         join(2, ALL);

@@ -2,6 +2,7 @@ package io.muster.client.restart;
 
 import io.muster.client.restart.RestartReport.End;
 import io.muster.client.status.BrokerHealth;
+import io.muster.client.status.RolloutGates;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.log.v1.OperationState;
@@ -9,6 +10,7 @@ import io.muster.rpc.v1.BrokerInfo;
 import io.muster.rpc.v1.CanStopReply;
 import io.muster.rpc.v1.NeverServed;
 import io.muster.rpc.v1.OperationInfo;
+import io.muster.rpc.v1.RolloutStatus;
 import io.muster.rpc.v1.StartOperationRequest;
 import io.muster.text.Lengths;
 import io.muster.text.OneLine;
@@ -44,6 +46,8 @@ final class BatchRestart {
 
     /** These partitions do not stop the restart, which may be the operator's attempt to repair them. */
     private final Set<String> troubledBefore = new HashSet<>();
+    /** The new processes that have a rollout gate. A new controller shows none until they have reported again. */
+    private final Set<Integer> gated = new HashSet<>();
 
     private final Set<Integer> ledBefore = new HashSet<>();
 
@@ -98,8 +102,8 @@ final class BatchRestart {
         } catch (MusterException e) {
             // They return all the same. The next batch waits until the cluster answers.
         }
-        cluster.allow(timeout);
-        poll(RestartStep.TAKE_BACK, this::whoIsNotServing);
+        cluster.allow(gated.isEmpty() ? timeout : timeout.plus(RolloutGates.WINDOW));
+        poll(RestartStep.TAKE_BACK, this::whoIsNotProven);
         listener.onProgress(RestartStep.DONE, ids, "");
     }
 
@@ -198,13 +202,37 @@ final class BatchRestart {
             if (!BrokerHealth.isUp(broker)) {
                 return "broker " + id + " is " + RestartPlan.stateOf(broker);
             }
+            Optional<RolloutStatus> gate = RolloutGates.of(broker);
+            gate.ifPresent(unused -> gated.add(id));
             ReplicaCount replicas = cluster.replicas(id, broker.getWorkload());
             if (replicas.unready() > 0) {
-                return "broker " + id + " is not ready for " + replicas.unready() + " of its partitions, such as "
-                        + replicas.example();
+                return gate.filter(RolloutGates::hasFailed)
+                        .map(failed -> RolloutGates.describe("broker " + id, failed))
+                        .orElse("broker " + id + " is not ready for " + replicas.unready()
+                                + " of its partitions, such as " + replicas.example());
             }
         }
         return "";
+    }
+
+    /** @throws MusterException if waiting is pointless, because a broker has failed a second attempt */
+    private String whoIsNotProven() throws InterruptedException {
+        String waitsFor = whoIsNotServing();
+        for (BrokerInfo broker : gated.isEmpty() ? List.<BrokerInfo>of() : cluster.brokers(gated)) {
+            int id = broker.getId();
+            RolloutStatus gate = RolloutGates.of(broker).orElse(null);
+            if (gate == null) {
+                return "broker " + id + " is " + RestartPlan.stateOf(broker);
+            }
+            if (gate.getState() == RolloutStatus.State.FAILED_AGAIN) {
+                throw new MusterException(
+                        ErrorCode.FAILED_PRECONDITION, RolloutGates.describe("Broker " + id, gate) + ".");
+            }
+            if (RolloutGates.hasFailed(gate) || (waitsFor.isEmpty() && !RolloutGates.isOpen(gate))) {
+                waitsFor = RolloutGates.describe("broker " + id, gate);
+            }
+        }
+        return waitsFor;
     }
 
     private String whoIsNotServing() throws InterruptedException {
@@ -233,7 +261,8 @@ final class BatchRestart {
                 if (resource.getStage() == NeverServed.Stage.FAILED_AGAIN) {
                     throw new MusterException(
                             ErrorCode.FAILED_PRECONDITION,
-                            BrokerHealth.describe("Broker " + id, resource) + ". Correct it or roll it back.");
+                            BrokerHealth.describe("Broker " + id, resource)
+                                    + ". Correct it or roll it back. If lead only has to wait, as for a lock, throw RetryLater.");
                 }
                 boolean wasTroubled = resource.getFailedEpochsMap().keySet().stream()
                         .allMatch(partition -> troubledBefore.contains(resource.getResource() + "/" + partition));

@@ -1,6 +1,7 @@
 package io.muster.client.restart;
 
 import io.muster.client.status.BrokerHealth;
+import io.muster.client.status.RolloutGates;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.log.v1.BrokerState;
@@ -46,8 +47,7 @@ public record RestartPlan(List<List<BrokerInfo>> batches, List<String> problems,
         int controller = quorum.getLeaderId();
         Map<Boolean, List<BrokerInfo>> byFailure = cluster.getBrokersList().stream()
                 .filter(broker -> scope.includes(broker.getId()))
-                .collect(Collectors.partitioningBy(
-                        broker -> BrokerHealth.servedOnlyElsewhere(broker).isPresent()));
+                .collect(Collectors.partitioningBy(RestartPlan::isBroken));
         Map<String, List<BrokerInfo>> racks = byFailure.getOrDefault(false, List.of()).stream()
                 .collect(Collectors.groupingBy(BrokerInfo::getRack, TreeMap::new, Collectors.toList()));
         List<List<BrokerInfo>> batches = new ArrayList<>();
@@ -60,6 +60,11 @@ public record RestartPlan(List<List<BrokerInfo>> batches, List<String> problems,
         });
         batches.addAll(last);
         return new RestartPlan(batches, problems(batches, cluster, quorum), controller);
+    }
+
+    private static boolean isBroken(BrokerInfo broker) {
+        return BrokerHealth.servedOnlyElsewhere(broker).isPresent()
+                || RolloutGates.of(broker).filter(RolloutGates::hasFailed).isPresent();
     }
 
     /** As few batches as possible. Each voter opens one, the controller the last one, and the others fill them. */

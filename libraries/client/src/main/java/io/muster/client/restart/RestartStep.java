@@ -10,7 +10,7 @@ public enum RestartStep {
     RESTART,
     /** Waiting until the new processes are unfenced and all their replicas are ready. */
     WAIT_FOR_RETURN,
-    /** Moving leaderships back. */
+    /** Moving leaderships back, and waiting for the rollout gates. */
     TAKE_BACK,
     /** The brokers are done. */
     DONE

@@ -19,7 +19,7 @@ import java.util.Optional;
  * }</pre>
  *
  * <p>For each batch it waits until the brokers can be stopped safely, lets them hand over their leaderships, restarts them, and waits until
- * their new processes have all replicas ready. Then their leaderships return, and the next batch follows. The brokers are in maintenance during
+ * their new processes have all replicas ready. Then their leaderships return, and the next batch follows when their rollout gates are open. The brokers are in maintenance during
  * these steps, so no replica is replaced.
  *
  * <p>It stops at the first broker that does not come back. Maintenance is then closed if all brokers of the batch are serving, and otherwise
@@ -37,7 +37,8 @@ public final class RollingRestart {
      * @param admin the admin client; not closed by this class
      * @param restarter restarts one broker
      * @param listener receives progress updates
-     * @param timeout how long a batch may take until it can be stopped, and then again until it is back; at most 15 days
+     * @param timeout how long a batch may take until it can be stopped, and then again until it is back; at most 15 days. The 10 s of
+     *     the rollout gate do not count
      */
     public RollingRestart(MusterAdmin admin, BrokerRestarter restarter, RestartListener listener, Duration timeout) {
         this.admin = admin;

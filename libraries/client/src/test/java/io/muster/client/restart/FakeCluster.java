@@ -32,6 +32,7 @@ import io.muster.rpc.v1.OperationInfo;
 import io.muster.rpc.v1.OperationReply;
 import io.muster.rpc.v1.PartitionInfo;
 import io.muster.rpc.v1.PartitionStatus;
+import io.muster.rpc.v1.RolloutStatus;
 import io.muster.rpc.v1.StartOperationRequest;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -113,6 +114,17 @@ final class FakeCluster implements AutoCloseable {
                         .putFailedEpochs(7, 1)
                         .setReason("wrong password")
                         .setStage(stage));
+        report(id, vitals);
+    }
+
+    void gate(int id, RolloutStatus.State state) {
+        report(
+                id,
+                BrokerVitals.newBuilder()
+                        .setRollout(RolloutStatus.newBuilder().setState(state).setProblem("orders/7 has failed")));
+    }
+
+    private void report(int id, BrokerVitals.Builder vitals) {
         brokers.computeIfPresent(
                 id,
                 (unused, broker) -> broker.toBuilder()

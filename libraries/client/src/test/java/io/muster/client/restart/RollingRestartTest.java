@@ -12,9 +12,11 @@ import io.muster.rpc.v1.NeverServed;
 import io.muster.rpc.v1.OperationInfo;
 import io.muster.rpc.v1.PartitionStatus;
 import io.muster.rpc.v1.ReplicaStatus;
+import io.muster.rpc.v1.RolloutStatus;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
@@ -122,6 +124,45 @@ class RollingRestartTest {
     void stopsAtABrokerWhoseFailedPartitionsHaveLeftIt(NeverServed.Stage stage) {
         assertStopsAtTheFirstBroker(
                 () -> cluster.neverServes(1, stage), "roker 1 has not served orders since it started");
+    }
+
+    @Test
+    void stopsAtAGateThatHasFailedItsRetry() {
+        assertStopsAtTheFirstBroker(
+                () -> cluster.gate(1, RolloutStatus.State.FAILED_AGAIN),
+                "Broker 1 has not passed the rollout gate: orders/7 has failed");
+    }
+
+    /** Each poll takes longer than the timeout. */
+    @ParameterizedTest
+    @EnumSource(names = {"WAITING", "FAILED"})
+    void waitsForTheGateBeyondItsTimeoutAndThroughAFailover(RolloutStatus.State closed) {
+        Answers.await(admin.listBrokers());
+        Iterator<Runnable> changes = List.<Runnable>of(
+                        () -> {}, () -> cluster.silence(1), () -> cluster.gate(1, RolloutStatus.State.PROVISIONAL))
+                .iterator();
+        RestartListener listener = (step, brokers, waitsFor) -> {
+            if (!waitsFor.isEmpty()) {
+                assertThat(cluster.events).doesNotContain("restart 2");
+                changes.next().run();
+            }
+        };
+        BrokerRestarter restarter = (broker, limit) -> {
+            restart(broker);
+            cluster.gate(broker.getId(), broker.getId() == 1 ? closed : RolloutStatus.State.PASSED);
+        };
+
+        RestartReport report = new RollingRestart(admin, restarter, listener, SHORT).run(cluster.plan(RestartScope.ALL));
+
+        assertThat(report.end()).as(report.reason()).isEqualTo(End.DONE);
+        assertThat(changes).isExhausted();
+    }
+
+    @Test
+    void aRollbackBeginsWithAFailedGate() {
+        cluster.gate(2, RolloutStatus.State.FAILED);
+
+        assertThat(run(LONG, (broker, limit) -> restart(broker)).restarted()).containsExactly(2, 1, 3);
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.muster.testkit.sim.nemesis;
 
 import io.muster.agent.core.AgentState;
 import io.muster.client.status.BrokerHealth;
+import io.muster.client.status.RolloutGates;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.Voters;
 import io.muster.controller.decide.operation.StopCheck;
@@ -27,7 +28,13 @@ public final class DeployGates {
                 && (voter == null || voter.renewsLeases());
     }
 
-    /** True if the controller knows of a broker that has never served a resource that others serve. */
+    /** The same for {@code /rolloutz}. */
+    public static boolean passesGate(SimNode node) {
+        SimBroker broker = node.broker();
+        return broker != null && isReady(node) && RolloutGates.isOpen(broker.core().rollout());
+    }
+
+    /** True if the controller knows of a broker that has never served a resource that others serve, or has failed its rollout gate. */
     static boolean isAnyBroken(SimCluster cluster) {
         SimVoter controller = cluster.controller();
         if (controller == null) {
@@ -36,8 +43,8 @@ public final class DeployGates {
         Observation observation = controller.unit().observe(controller.image());
         return cluster.nodeIds().stream()
                 .filter(id -> observation.image().broker(id).isPresent())
-                .flatMap(id -> observation.neverServed(id).stream())
-                .anyMatch(BrokerHealth::isServedElsewhere);
+                .anyMatch(id -> observation.failedGate(id).isPresent()
+                        || observation.neverServed(id).stream().anyMatch(BrokerHealth::isServedElsewhere));
     }
 
     /** The part of {@code can-stop} that concerns the broker. */

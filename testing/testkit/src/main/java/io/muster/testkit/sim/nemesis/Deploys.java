@@ -1,15 +1,18 @@
 package io.muster.testkit.sim.nemesis;
 
+import io.muster.agent.Partition;
 import io.muster.metadata.record.Feature;
 import io.muster.metadata.storage.NodeId;
 import io.muster.testkit.sim.node.SimBroker;
 import io.muster.testkit.sim.node.SimCluster;
 import io.muster.testkit.sim.node.SimNode;
 import io.muster.testkit.sim.node.SimSettings;
+import io.muster.testkit.sim.work.CallFaults.WorkFailure;
 import io.muster.testkit.sim.work.SimFeature;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.BiPredicate;
 
 /** Deploys new versions of the application, one at a time. Half of the deploys wait for the {@link DeployGates}. Not thread-safe. */
 final class Deploys {
@@ -31,9 +34,13 @@ final class Deploys {
     /** Separate, so that the kinds of deploy do not change the rest of a known seed. */
     private final SplittableRandom kinds;
 
+    /** Separate for the same reason. */
+    private final SplittableRandom variants;
+
     private int deploys;
     private int objections;
     private boolean isGated;
+    private boolean awaitsRolloutGate;
     private boolean isRunning;
     private String wanted = "";
 
@@ -42,6 +49,7 @@ final class Deploys {
         this.random = random;
         this.round = round;
         this.kinds = new SplittableRandom(cluster.shape().seed());
+        this.variants = new SplittableRandom(~cluster.shape().seed());
     }
 
     boolean start() {
@@ -54,6 +62,7 @@ final class Deploys {
         String previous = wanted;
         wanted = nextVersion();
         isGated = kinds.nextBoolean();
+        awaitsRolloutGate = variants.nextBoolean();
         objections = 0;
         if (!cluster.nodeIds().contains(FIRST_ADDED) && random.nextBoolean()) {
             surge(previous);
@@ -70,17 +79,26 @@ final class Deploys {
         return true;
     }
 
-    /** Some versions cannot lead until the faults end, and some lack a resource. */
+    /** Some versions are broken until the faults end, and some lack a resource. */
     private String nextVersion() {
         String version = "v" + ++deploys;
         int kind = kinds.nextInt(3);
         if (kind == 0) {
             cluster.trace(() -> version + " is broken");
-            cluster.calls().failLead((id, partition) -> runs(id, version), () -> {});
+            breakVersion((id, partition) -> runs(id, version));
         }
         return kind == 1 && cluster.features().has(SimFeature.HANDLED_RESOURCES)
                 ? version + SimSettings.WITHOUT_SINGLE
                 : version;
+    }
+
+    private void breakVersion(BiPredicate<Integer, Partition> where) {
+        switch (variants.nextInt(5)) {
+            case 0 -> cluster.calls().failPrepare(where, () -> {});
+            case 1 -> cluster.calls().failWork(where, WorkFailure.GIVES_UP);
+            case 2 -> cluster.calls().failWork(where, WorkFailure.JOB_THROWS);
+            default -> cluster.calls().failLead(where, () -> {});
+        }
     }
 
     private boolean runs(int id, String version) {
@@ -131,7 +149,7 @@ final class Deploys {
     }
 
     private void whenReady(SimNode node, Runnable next) {
-        if (!isGated || DeployGates.isReady(node)) {
+        if (!isGated || (awaitsRolloutGate ? DeployGates.passesGate(node) : DeployGates.isReady(node))) {
             next.run();
         } else {
             round.after(POLL_NS, () -> whenReady(node, next));

@@ -16,12 +16,15 @@ import io.muster.agent.core.SuspendAwareClock;
 import io.muster.agent.core.UnfinishedLead;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.broker.HandledResources;
 import io.muster.rpc.v1.LeasePromise;
 import io.muster.rpc.v1.LeaseRequest;
 import io.muster.rpc.v1.SessionUp;
 import io.muster.rpc.v1.WatchControllerRequest;
 import io.muster.testkit.invariant.Invariants;
 import io.muster.testkit.sim.work.BrokerWork;
+import io.muster.testkit.sim.work.CallFaults;
+import io.muster.testkit.sim.work.CallFaults.WorkFailure;
 import io.muster.testkit.sim.work.CallJournal;
 import io.muster.testkit.sim.work.SimFeature;
 import io.muster.testkit.sim.work.SimWork;
@@ -66,6 +69,7 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
     private final SplittableRandom random;
     private final int brokerId;
     private final long leaseNs;
+    private final boolean hasApplication;
     private final WatchControllerRequest watching;
     private final AgentCore core;
     private final ObservedLease lease;
@@ -77,6 +81,8 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
     private final Set<Long> servedResources = new HashSet<>();
     private final Alarm tick;
     private final BrokerWork work;
+    private final CallFaults faults;
+    private final WorkRecord workRecord = new WorkRecord(this::nowNs);
 
     /** The calls that the last process was running when it died, until the controller has received them. */
     private List<UnfinishedLead> untold;
@@ -119,12 +125,14 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
                 .setBrokerId(brokerId)
                 .setIncarnation(settings.incarnation())
                 .build();
+        this.hasApplication = !settings.workload().equals(HandledResources.NONE);
         this.untold = settings.diedLeading();
         this.leaseNs = settings.leaseMs() * MS;
         this.agentClock = new SuspendAwareClock(
                 clock::nowNs, machine::wallMs, machine.tellsBootTime() ? clock.bootNs() : () -> -1);
         LongSupplier now = bugs.leasesOutliveSleep() ? clock::nowNs : agentClock;
         SplittableRandom jitter = random.split();
+        this.faults = work.faults();
         this.work = work.start(new Host(), world, clock, shared.checks()::failed, random);
         this.core = new AgentCore(
                 configured.data(this.work.data()).build(),
@@ -148,6 +156,14 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
 
     public CallJournal journal() {
         return work.journal();
+    }
+
+    public boolean hasApplication() {
+        return hasApplication;
+    }
+
+    public WorkRecord workRecord() {
+        return workRecord;
     }
 
     /** The longest call of this kind that has succeeded in this process. */
@@ -253,9 +269,32 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
         hasFailedJobs = true;
         for (Ownership ownership : core.ownerships()) {
             for (int run = 0; run < 3; run++) {
-                ((OwnershipHandle) ownership).jobEnded("planted: the job's database is down");
+                failJob(ownership);
             }
         }
+    }
+
+    private void failJob(Ownership ownership) {
+        hasFailedJobs = true;
+        workRecord.failed();
+        ((OwnershipHandle) ownership).jobEnded("planted: the job's database is down");
+    }
+
+    /** Fails the work of a leadership once a second, until its fault is repaired. */
+    private void continueFailingWork(Ownership ownership) {
+        process.after(1000 * MS, () -> {
+            WorkFailure failure = faults.workFailure(brokerId, ownership.partition());
+            if (failure == null) {
+                ((OwnershipHandle) ownership).jobEnded(null);
+            } else if (core.ownerships().contains(ownership)) {
+                if (failure == WorkFailure.GIVES_UP) {
+                    ownership.giveUp("planted: the work has failed");
+                } else {
+                    failJob(ownership);
+                }
+                continueFailingWork(ownership);
+            }
+        });
     }
 
     public boolean hasFailedJobs() {
@@ -366,11 +405,15 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
         @Override
         public void returned(Callback callback, @Nullable Throwable failure) {
             work.journal().returned(callback, failure);
+            workRecord.returned(callback, failure != null);
             long tookNs = world.queue().nowNs() - Objects.requireNonNull(callsBeganNs.remove(callback.id()));
             if (failure == null) {
                 longestCallsNs.merge(callback.kind(), tookNs, Math::max);
                 if (callback.kind() == CallbackKind.LEAD) {
                     servedResources.add(callback.partition().resourceId());
+                    if (faults.workFailure(brokerId, callback.partition()) != null) {
+                        continueFailingWork(Objects.requireNonNull(callback.ownership()));
+                    }
                 }
             }
             SimBroker.this.input(() -> core.callbackReturned(callback.id(), failure, nowNs()));
@@ -389,6 +432,7 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
         @Override
         public void failReplica(Partition partition, boolean dataLost, String reason) {
             world.trace(() -> "broker " + id() + " fails its replica of " + partition + ": " + reason);
+            workRecord.failed();
             input(() -> core.failReplica(partition, dataLost, reason, nowNs()));
         }
 
@@ -413,6 +457,7 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
     @Override
     public void run(Callback callback) {
         callsBeganNs.put(callback.id(), world.queue().nowNs());
+        workRecord.called(callback);
         work.run(callback);
     }
 
@@ -464,6 +509,12 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
 
     @Override
     public void ownershipChanged(OwnershipHandle ownership) {
+        if (core.image()
+                .partition(ownership.partition().resourceId(), ownership.partition().number())
+                .filter(state -> state.leader() == brokerId)
+                .isPresent()) { // it has ended without a revoke, so it may have been given up
+            workRecord.failed();
+        }
         process.after(0, () -> input(() -> core.ownershipChanged(ownership, nowNs())));
     }
 

@@ -5,6 +5,7 @@ import static io.muster.testkit.sim.run.GroundTruth.SECOND;
 
 import com.google.protobuf.TextFormat;
 import io.muster.client.status.Findings;
+import io.muster.client.status.RolloutGates;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.Voters;
 import io.muster.controller.decide.operation.StopCheck;
@@ -22,6 +23,7 @@ import io.muster.rpc.v1.ClusterStatus;
 import io.muster.rpc.v1.Finding;
 import io.muster.rpc.v1.NeverServed;
 import io.muster.rpc.v1.PartitionStatus.Service;
+import io.muster.rpc.v1.RolloutStatus;
 import io.muster.rpc.v1.ServiceCounts;
 import io.muster.rpc.v1.StatusReport;
 import io.muster.testkit.invariant.HandledWork;
@@ -101,6 +103,7 @@ final class TruthOracle {
                         controller.unit().context(observation),
                         log.logEndIndex() == log.commitIndex());
         world.brokers().forEach(broker -> checkBroker(broker, report));
+        status.getBrokersList().forEach(broker -> checkRolloutGate(broker, world.broker(broker.getId())));
         require(
                 !controller.heartbeats().hasRejected(REJECTION_NS) || has(report, "MusterBrokersRefused"),
                 () -> "health omits a rejected broker");
@@ -255,6 +258,22 @@ final class TruthOracle {
         }
     }
 
+    private void checkRolloutGate(BrokerInfo shown, BrokerFacts broker) {
+        SimBroker process = broker.process();
+        RolloutStatus gate = RolloutGates.of(shown).orElse(null);
+        if (process == null || gate == null || !broker.isSteady()) {
+            return;
+        }
+        require(
+                gate.getState() != RolloutStatus.State.PASSED
+                        || !process.hasApplication()
+                        || process.workRecord().hasLedFor(RolloutGates.WINDOW.toNanos()),
+                () -> "broker " + shown.getId() + " has passed its rollout gate without evidence");
+        require(
+                !RolloutGates.hasFailed(gate) || process.workRecord().mayHaveFailed(),
+                () -> "broker " + shown.getId() + " has failed its rollout gate without a failure");
+    }
+
     /** True if a broker is at its replica limit, or an unfinished creation could take it there. */
     private static boolean isAnyFull(MetadataImage image) {
         long pending = Math.max(0, image.resourceIndex().partitions() - image.partitionCount());
@@ -331,8 +350,9 @@ final class TruthOracle {
         isSafe &= world.brokers().stream()
                 .map(broker -> broker.registered().id())
                 .filter(other -> other != id)
-                .flatMap(other -> observation.neverServed(other).stream())
-                .allMatch(resource -> resource.getStage() == NeverServed.Stage.FAILED);
+                .allMatch(other -> observation.failedGate(other).isEmpty()
+                        && observation.neverServed(other).stream()
+                                .allMatch(resource -> resource.getStage() == NeverServed.Stage.FAILED));
         require(
                 !isSafe || check.count() == 0,
                 () -> "can-stop objects to broker " + id + " without a cause: " + check.reasons());

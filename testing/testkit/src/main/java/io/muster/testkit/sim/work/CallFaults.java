@@ -41,6 +41,12 @@ public final class CallFaults {
         }
     }
 
+    /** How work fails after its {@code lead} has returned. */
+    public enum WorkFailure {
+        GIVES_UP,
+        JOB_THROWS
+    }
+
     private record Block(int broker, Blocked call) {}
 
     private record OnBroker(int id) implements BiPredicate<Integer, Partition> {
@@ -58,6 +64,8 @@ public final class CallFaults {
     private final Set<Partition> killers = new HashSet<>();
     private final Map<Block, Runnable> blocked = new HashMap<>();
     private final Map<BiPredicate<Integer, Partition>, Runnable> failingLead = new LinkedHashMap<>();
+
+    private final Map<BiPredicate<Integer, Partition>, WorkFailure> failingWork = new LinkedHashMap<>();
 
     private long refusedPrepares;
     private boolean throwing;
@@ -105,11 +113,12 @@ public final class CallFaults {
         return deadly.containsKey(partition)
                 || find(failingLead, broker, partition) != null
                 || find(failingPrepare, broker, partition) != null
+                || find(failingWork, broker, partition) != null
                 || blocked.keySet().stream().anyMatch(block -> block.broker() == broker);
     }
 
-    private static @Nullable Runnable find(
-            Map<BiPredicate<Integer, Partition>, Runnable> faults, int broker, Partition partition) {
+    private static <T> @Nullable T find(
+            Map<BiPredicate<Integer, Partition>, T> faults, int broker, Partition partition) {
         for (var fault : faults.entrySet()) {
             if (fault.getKey().test(broker, partition)) {
                 return fault.getValue();
@@ -140,6 +149,17 @@ public final class CallFaults {
         return () -> failingLead.remove(where);
     }
 
+    /** The leaderships that begin for these brokers and partitions fail shortly after {@code lead}. Returns the repair. */
+    public Runnable failWork(BiPredicate<Integer, Partition> where, WorkFailure how) {
+        failingWork.put(where, how);
+        return () -> failingWork.remove(where);
+    }
+
+    /** Null if the work is healthy. */
+    public @Nullable WorkFailure workFailure(int broker, Partition partition) {
+        return find(failingWork, broker, partition);
+    }
+
     /** Until {@link #heal}, no such call of the broker returns. */
     public void block(int broker, Blocked call, Runnable onHit) {
         blocked.put(new Block(broker, call), onHit);
@@ -160,6 +180,7 @@ public final class CallFaults {
         slowRelease = false;
         failingPrepare.clear();
         failingLead.clear();
+        failingWork.clear();
         blocked.clear();
         deadly.clear();
     }

@@ -1,0 +1,126 @@
+package io.muster.agent.core;
+
+import io.muster.agent.Partition;
+import io.muster.client.status.RolloutGates;
+import io.muster.rpc.v1.RolloutVerdict;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The partitions that have failed in this process and have not recovered. They are kept after the {@link RolloutGate} has passed, because they
+ * show a restarted broker which of its failures are older than its version. Not thread-safe.
+ */
+final class FailedPartitions {
+    private static final int MAX = 256;
+
+    enum Kind {
+        /** The replica cannot be prepared or follow its leader. */
+        REPLICA,
+        /** {@code lead} has thrown an exception. */
+        LEAD,
+        /** A call that the leadership waits for has missed its timeout. */
+        TIMEOUT,
+        /** After {@code lead}: {@code giveUp}, {@code failReplica} or a job run. */
+        WORK
+    }
+
+    static final class Failure {
+        final Partition partition;
+        final long sinceOffset;
+        Kind kind = Kind.REPLICA;
+        String reason = "";
+        boolean isJudged;
+        boolean failedBefore;
+        /** Another broker has served it for the gate's window. */
+        boolean worksElsewhere;
+
+        private long elsewhereSinceNs = Nanos.NEVER;
+        private long cleanSinceNs = Nanos.NEVER;
+
+        Failure(Partition partition, long sinceOffset) {
+            this.partition = partition;
+            this.sinceOffset = sinceOffset;
+        }
+
+        boolean isServedElsewhere() {
+            return elsewhereSinceNs != Nanos.NEVER;
+        }
+    }
+
+    private final Map<PartitionKey, Failure> failures = new LinkedHashMap<>();
+    private final Map<Long, Integer> countByResource = new HashMap<>();
+
+    /** Returns null if there is no room. */
+    @Nullable
+    Failure add(Partition partition, Kind kind, String reason, long offset) {
+        Failure failure = failures.get(PartitionKey.of(partition));
+        if (failure == null) {
+            int ofResource = countByResource.getOrDefault(partition.resourceId(), 0);
+            if (failures.size() == MAX || ofResource == RolloutGates.FAILURES_PER_RESOURCE_MAX) {
+                return null;
+            }
+            failure = new Failure(partition, offset);
+            failures.put(PartitionKey.of(partition), failure);
+            countByResource.put(partition.resourceId(), ofResource + 1);
+        }
+        // A successful prepare does not make up for a failed leadership.
+        failure.kind = kind == Kind.REPLICA ? failure.kind : kind;
+        failure.reason = reason;
+        failure.cleanSinceNs = Nanos.NEVER;
+        return failure;
+    }
+
+    void judged(List<RolloutVerdict.Failure> verdicts, long nowNs) {
+        for (RolloutVerdict.Failure verdict : verdicts) {
+            Failure failure = failures.get(new PartitionKey(verdict.getResourceId(), verdict.getPartition()));
+            if (failure == null) {
+                continue;
+            }
+            failure.isJudged = true;
+            failure.failedBefore |= verdict.getFailedBefore();
+            failure.elsewhereSinceNs =
+                    verdict.getServedElsewhere() ? Math.min(failure.elsewhereSinceNs, nowNs) : Nanos.NEVER;
+            failure.worksElsewhere |= RolloutGate.hasLasted(failure.elsewhereSinceNs, nowNs);
+            if (verdict.getObsolete()) {
+                removeIf(failure::equals);
+            }
+        }
+    }
+
+    /** Forgets the partitions that work in this process again. */
+    void removeRecovered(Map<Partition, LocalReplica> replicas, Predicate<LocalReplica> isWorking, long nowNs) {
+        removeIf(failure -> {
+            LocalReplica replica = replicas.get(failure.partition);
+            if (failure.kind == Kind.REPLICA) {
+                return replica != null
+                        && replica.isPrepared()
+                        && replica.attempts().failures() == 0;
+            }
+            failure.cleanSinceNs =
+                    replica != null && isWorking.test(replica) ? Math.min(failure.cleanSinceNs, nowNs) : Nanos.NEVER;
+            return RolloutGate.hasLasted(failure.cleanSinceNs, nowNs);
+        });
+    }
+
+    void removeIf(Predicate<Failure> isOver) {
+        for (Failure failure : failures.values().stream().filter(isOver).toList()) {
+            failures.remove(PartitionKey.of(failure.partition));
+            countByResource.compute(
+                    failure.partition.resourceId(), (id, count) -> count == null || count == 1 ? null : count - 1);
+        }
+    }
+
+    boolean contains(Partition partition) {
+        return !failures.isEmpty() && failures.containsKey(PartitionKey.of(partition));
+    }
+
+    /** The oldest first. */
+    Collection<Failure> all() {
+        return failures.values();
+    }
+}

@@ -1,0 +1,119 @@
+package io.muster.agent.core;
+
+import io.muster.agent.Partition;
+import io.muster.agent.core.FailedPartitions.Failure;
+import io.muster.agent.core.FailedPartitions.Kind;
+import io.muster.rpc.v1.NeverServed;
+import io.muster.rpc.v1.NeverServed.Stage;
+import io.muster.task.ExponentialBackoff;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** A resource that this process has been given, and has not yet served for the window of the {@link RolloutGate}. Not thread-safe. */
+final class ResourceTrial {
+    /** One success is enough, so a sample of a large resource will do. */
+    private static final int WATCHED_MAX = 1_000;
+
+    /** Each failed retry interrupts a partition that another broker serves. */
+    private static final ExponentialBackoff BACKOFF_NS =
+            new ExponentialBackoff(NeverServedResources.RETRY_NS, NeverServedResources.RETRY_MAX_NS);
+
+    private final Set<LocalReplica> pending = new LinkedHashSet<>();
+    /** Since when each leadership has run without a failure, the oldest first. */
+    private final Map<LocalReplica, Long> working = new LinkedHashMap<>();
+
+    private boolean wasOffered;
+    /** A leadership from this epoch on began after a failed partition had worked on another broker. */
+    private long retriedFrom = Long.MAX_VALUE;
+
+    private long retryAtNs = Nanos.NEVER;
+    private int failedRetries;
+
+    void update(LocalReplica replica, boolean isPending, boolean isWorking, long nowNs) {
+        wasOffered |= replica.target().leads();
+        if (!isPending) {
+            pending.remove(replica);
+        } else if (pending.size() < WATCHED_MAX) {
+            pending.add(replica);
+        }
+        if (!isWorking) {
+            working.remove(replica);
+        } else if (working.size() < WATCHED_MAX) {
+            working.putIfAbsent(replica, nowNs);
+        }
+    }
+
+    /** @param isOwnFault false if the partition fails everywhere */
+    void failed(LocalReplica replica, Kind kind, boolean isOwnFault, long nowNs) {
+        pending.remove(replica);
+        working.remove(replica);
+        if (retryAtNs == Nanos.NEVER || !isOwnFault) {
+            return;
+        }
+        // The prepare of a standby may need a database that its running leader does not, so it settles nothing.
+        if (kind != Kind.REPLICA && replica.leadEpoch() >= retriedFrom && (failedRetries == 0 || nowNs >= retryAtNs)) {
+            failedRetries++;
+        }
+        retryAtNs = nowNs + BACKOFF_NS.delay(Math.max(1, failedRetries));
+    }
+
+    void worksElsewhere(Failure failure, long offset, long nowNs) {
+        if (retryAtNs == Nanos.NEVER) {
+            retriedFrom = offset;
+            retryAtNs = failure.kind == Kind.TIMEOUT ? nowNs + BACKOFF_NS.delay(1) : nowNs;
+        }
+    }
+
+    /** True if a leadership was granted, as opposed to standby replicas only. */
+    boolean wasOffered() {
+        return wasOffered;
+    }
+
+    boolean hasFailedAgain() {
+        return failedRetries > 0;
+    }
+
+    boolean isWorking() {
+        return !working.isEmpty();
+    }
+
+    boolean isIdle() {
+        return pending.isEmpty() && working.isEmpty();
+    }
+
+    boolean hasSucceeded(long nowNs) {
+        return isWorking() && RolloutGate.hasLasted(working.values().iterator().next(), nowNs);
+    }
+
+    /** What is in progress, a clause. */
+    Optional<String> progress() {
+        if (isWorking()) {
+            Partition partition = working.keySet().iterator().next().partition();
+            return Optional.of(partition.resource() + " has not run for " + RolloutGate.WINDOW_TEXT + " yet");
+        }
+        return pending.stream().findFirst().map(ResourceTrial::describePending);
+    }
+
+    private static String describePending(LocalReplica replica) {
+        Attempts attempts = replica.attempts();
+        return (replica.phase().isPrepared() ? "lead" : "prepare") + " of " + replica.partition() + " is pending"
+                + (attempts.isWaiting() ? " (" + ApplicationText.line(attempts.waitReason()) + ")" : "");
+    }
+
+    /** Asks for a leadership after these failures, and then keeps balance from taking it away before the window is over. */
+    Optional<NeverServed> retry(List<Failure> failures, long nowNs) {
+        if (!isWorking() && nowNs < retryAtNs) {
+            return Optional.empty();
+        }
+        NeverServed.Builder retry = NeverServed.newBuilder()
+                .setResourceId(failures.get(0).partition.resourceId())
+                .setStage(hasFailedAgain() ? Stage.FAILED_AGAIN : Stage.SERVED_ELSEWHERE)
+                .setWantsRetry(true);
+        failures.forEach(failure -> retry.putFailedEpochs(failure.partition.number(), failure.sinceOffset));
+        return Optional.of(retry.build());
+    }
+}

@@ -1,0 +1,381 @@
+package io.muster.agent.core;
+
+import io.muster.agent.core.FailedPartitions.Failure;
+import io.muster.agent.core.FailedPartitions.Kind;
+import io.muster.agent.Partition;
+import io.muster.client.status.RolloutGates;
+import io.muster.logging.SafeLogger;
+import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.image.broker.HandledResources;
+import io.muster.rpc.v1.FailedPartition;
+import io.muster.rpc.v1.LeaseRenewal;
+import io.muster.rpc.v1.Registered;
+import io.muster.rpc.v1.RolloutEvidence;
+import io.muster.rpc.v1.RolloutStatus;
+import io.muster.rpc.v1.RolloutStatus.State;
+import io.muster.rpc.v1.RolloutVerdict;
+import io.muster.rpc.v1.RolloutVerdict.Start;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether a rollout may continue past this process; docs/operations.md has the rules. The process collects the evidence, and the
+ * controller says how the failed partitions fare elsewhere. A closed gate may cost the node its clients, so once it has been open, only a failure
+ * closes it. Not thread-safe.
+ */
+final class RolloutGate {
+    static final String WINDOW_TEXT = RolloutGates.WINDOW.toSeconds() + " s";
+
+    private static final SafeLogger LOG = SafeLogger.of(RolloutGate.class);
+    private static final long WINDOW_NS = RolloutGates.WINDOW.toNanos();
+    /** The gate has no timer of its own, because heartbeats wake the agent often enough. */
+    private static final long CHECK_INTERVAL_NS = 100_000_000L;
+
+    private static final RolloutStatus PASSED =
+            RolloutStatus.newBuilder().setState(State.PASSED).build();
+    private static final RolloutStatus PROVISIONAL =
+            RolloutStatus.newBuilder().setState(State.PROVISIONAL).build();
+
+    private final int me;
+    private final HandledResources workload;
+    private final Map<Partition, LocalReplica> replicas;
+    private final FailingJobs jobs;
+    private final FailedPartitions failures = new FailedPartitions();
+    /** By resource id. */
+    private final Map<Long, ResourceTrial> trials = new LinkedHashMap<>();
+
+    private final Set<Long> proven = new HashSet<>();
+
+    private RolloutStatus status;
+    private RolloutEvidence evidence = RolloutEvidence.getDefaultInstance();
+    private Start start = Start.UNDECIDED;
+    private boolean controllerJudges;
+    private boolean isInMaintenance;
+    private boolean wasOpen;
+    private long offset;
+    private long checkAtNs = Long.MIN_VALUE;
+    /** Since when it has been ready and outside maintenance. */
+    private long availableSinceNs = Nanos.NEVER;
+
+    private long newestTrialNs = Long.MIN_VALUE;
+    private long lastLeadNs = Nanos.NEVER;
+
+    /** @param replicas the live table */
+    RolloutGate(AgentSettings settings, Map<Partition, LocalReplica> replicas, FailingJobs jobs) {
+        this.me = settings.nodeId();
+        this.workload = settings.workload();
+        this.replicas = replicas;
+        this.jobs = jobs;
+        this.status = workload.equals(HandledResources.NONE) ? PASSED : waiting("it has not joined yet");
+    }
+
+    /** @param sinceNs {@link Nanos#NEVER} if the condition does not hold */
+    static boolean hasLasted(long sinceNs, long nowNs) {
+        return sinceNs <= nowNs - WINDOW_NS;
+    }
+
+    // ---- evidence
+
+    /** The replica has taken a step. */
+    void update(LocalReplica replica, long nowNs) {
+        if (hasPassed()) {
+            return;
+        }
+        if (replica.phase() == ReplicaPhase.STARTING) {
+            lastLeadNs = nowNs;
+        }
+        boolean isPending = isPending(replica);
+        boolean isWorking = isWorking(replica);
+        ResourceTrial trial = isPending || isWorking
+                ? openTrial(replica.partition(), nowNs)
+                : trials.get(replica.partition().resourceId());
+        if (trial != null) {
+            trial.update(replica, isPending, isWorking, nowNs);
+        }
+    }
+
+    /** Null if the resource needs none. */
+    private @Nullable ResourceTrial openTrial(Partition partition, long nowNs) {
+        if (hasPassed() || proven.contains(partition.resourceId()) || workload.excludes(partition.resource())) {
+            return null;
+        }
+        return trials.computeIfAbsent(partition.resourceId(), unused -> {
+            newestTrialNs = nowNs;
+            return new ResourceTrial();
+        });
+    }
+
+    private boolean isPending(LocalReplica replica) {
+        boolean isStarting = replica.target().leads() && replica.phase() != ReplicaPhase.LEADING;
+        return replica.isAssigned()
+                && (isStarting
+                        || replica.preparation() != null
+                        || replica.attempts().isWaiting())
+                && replica.attempts().failures() == 0
+                && !failures.contains(replica.partition());
+    }
+
+    private boolean isWorking(LocalReplica replica) {
+        OwnershipHandle ownership = replica.ownership();
+        return replica.phase() == ReplicaPhase.LEADING
+                && ownership != null
+                && !ownership.isClosed()
+                && !jobs.hasLastRunFailed(ownership);
+    }
+
+    void failed(LocalReplica replica, Kind kind, String reason, long nowNs) {
+        Partition partition = replica.partition();
+        if (workload.excludes(partition.resource()) || !replica.isAssigned()) {
+            return;
+        }
+        Failure failure = failures.add(partition, kind, ApplicationText.line(reason), offset);
+        ResourceTrial trial = openTrial(partition, nowNs);
+        if (trial != null) {
+            trial.failed(replica, kind, failure == null || !failure.failedBefore || failure.worksElsewhere, nowNs);
+        }
+    }
+
+    // ---- the controller
+
+    void registered(Registered answer) {
+        controllerJudges = answer.getJudgesRollouts();
+    }
+
+    void renewed(LeaseRenewal renewal, long nowNs) {
+        if (!controllerJudges) {
+            judgeWithoutVerdict(renewal);
+        } else if (renewal.hasRollout()) {
+            RolloutVerdict verdict = renewal.getRollout();
+            start = start == Start.UNDECIDED ? verdict.getStart() : start;
+            isInMaintenance = verdict.getInMaintenance();
+            failures.judged(verdict.getFailuresList(), nowNs);
+        }
+        checkAtNs = Long.MIN_VALUE;
+    }
+
+    /** A controller of an earlier release knows only the evidence of {@link NeverServedResources}. */
+    private void judgeWithoutVerdict(LeaseRenewal renewal) {
+        start = start == Start.UNDECIDED ? Start.ROLLING : start;
+        isInMaintenance = false;
+        for (Failure failure : failures.all()) {
+            failure.failedBefore |= !failure.isJudged;
+            failure.isJudged = true;
+            failure.worksElsewhere |= renewal.getServedElsewhereList().contains(failure.partition.resourceId());
+        }
+        failures.removeIf(failure -> renewal.getDeletedResourcesList().contains(failure.partition.resourceId()));
+    }
+
+    // ---- the decision
+
+    /** @param self null until the image shows this process */
+    void tick(MetadataImage image, @Nullable Broker self, boolean isReady, long nowNs) {
+        offset = image.nextOffset();
+        availableSinceNs = isReady && !isInMaintenance ? Math.min(availableSinceNs, nowNs) : Nanos.NEVER;
+        if (nowNs < checkAtNs || self == null) {
+            return;
+        }
+        checkAtNs = nowNs + CHECK_INTERVAL_NS;
+        followJobs(nowNs);
+        failures.removeRecovered(replicas, this::isWorking, nowNs);
+        trials.forEach((id, trial) -> {
+            if (trial.hasSucceeded(nowNs)) {
+                proven.add(id);
+            }
+        });
+        trials.keySet().removeAll(proven);
+        failures.removeIf(failure -> failure.worksElsewhere && !trials.containsKey(failure.partition.resourceId()));
+        Map<Long, List<Failure>> onTrial = failuresOnTrial(nowNs);
+        trials.entrySet()
+                .removeIf(trial -> trial.getValue().isIdle()
+                        && !onTrial.containsKey(trial.getKey())
+                        && (!trial.getValue().wasOffered()
+                                || image.resource(trial.getKey()).isEmpty()));
+        if (!hasPassed()) {
+            RolloutStatus next = decide(image, onTrial, nowNs);
+            wasOpen |= RolloutGates.isOpen(next);
+            enter(self.isCordoned() && !RolloutGates.isOpen(next) ? PROVISIONAL : next);
+        }
+        evidence = evidence(self.isCordoned() || hasPassed() ? Map.of() : onTrial, nowNs);
+    }
+
+    /** Jobs run on the application's threads, and take no step when a run ends. */
+    private void followJobs(long nowNs) {
+        jobs.takeChanges((ownership, reason) -> {
+            LocalReplica replica = replicas.get(ownership.partition());
+            if (replica != null && replica.ownership() == ownership) {
+                if (!reason.isEmpty()) {
+                    failed(replica, Kind.WORK, reason, nowNs);
+                }
+                update(replica, nowNs);
+            }
+        });
+    }
+
+    private Map<Long, List<Failure>> failuresOnTrial(long nowNs) {
+        Map<Long, List<Failure>> byResource = new LinkedHashMap<>();
+        for (Failure failure : failures.all()) {
+            long id = failure.partition.resourceId();
+            ResourceTrial trial = trials.get(id);
+            if (trial != null) {
+                byResource.computeIfAbsent(id, unused -> new ArrayList<>()).add(failure);
+                if (failure.worksElsewhere) {
+                    trial.worksElsewhere(failure, offset, nowNs);
+                }
+            }
+        }
+        return byResource;
+    }
+
+    private RolloutStatus decide(MetadataImage image, Map<Long, List<Failure>> onTrial, long nowNs) {
+        List<Failure> holding = onTrial.values().stream()
+                .flatMap(ofResource -> ofResource.stream().filter(this::holds).limit(1))
+                .toList();
+        if (!holding.isEmpty()) {
+            return failedBy(holding);
+        }
+        Optional<String> awaited = awaited(image, onTrial, nowNs);
+        if (awaited.isEmpty() && trials.isEmpty() && !proven.isEmpty()) {
+            return PASSED;
+        }
+        if (wasOpen || start == Start.COLD) {
+            return PROVISIONAL;
+        }
+        return awaited.map(RolloutGate::waiting)
+                .orElse(hasLasted(newestTrialNs, nowNs) ? PROVISIONAL : waitingForWork());
+    }
+
+    private boolean holds(Failure failure) {
+        ResourceTrial trial = trialOf(failure);
+        if (!failure.isJudged || start == Start.UNDECIDED || (status.getState() == State.PROVISIONAL && wasOpen && trial.isWorking())) {
+            return false;
+        }
+        // An outage may have ended since the failure, so an open gate waits for the retry.
+        return workedBefore(failure) || (failure.worksElsewhere && (!wasOpen || trial.hasFailedAgain()));
+    }
+
+    private boolean workedBefore(Failure failure) {
+        return start != Start.COLD && !failure.failedBefore;
+    }
+
+    private ResourceTrial trialOf(Failure failure) {
+        return Objects.requireNonNull(trials.get(failure.partition.resourceId()));
+    }
+
+    /** The evidence that is still to come, a clause. */
+    private Optional<String> awaited(MetadataImage image, Map<Long, List<Failure>> onTrial, long nowNs) {
+        return trials.values().stream()
+                .flatMap(trial -> trial.progress().stream())
+                .findFirst()
+                .or(() -> onTrial.values().stream()
+                        .flatMap(List::stream)
+                        .filter(failure -> !failure.isJudged || start == Start.UNDECIDED || failure.isServedElsewhere())
+                        .findFirst()
+                        .map(failure -> describe(failure) + "; waiting to see whether it works on another broker"))
+                .or(() -> awaitedWork(image, nowNs));
+    }
+
+    private Optional<String> awaitedWork(MetadataImage image, long nowNs) {
+        if (isInMaintenance) {
+            return Optional.of("it gets no work during its maintenance; 'muster operations cancel' ends that");
+        }
+        if (!hasLasted(availableSinceNs, nowNs)) {
+            return Optional.of(waitingForWork().getProblem());
+        }
+        if (wasOpen || lastLeadNs == Nanos.NEVER || hasLasted(lastLeadNs, nowNs)) {
+            return Optional.empty();
+        }
+        // Many leaderships take a while to return, and those of another resource may be the last.
+        return image.partitionsOn(me)
+                .filter(state -> state.replica(0) == me && !state.resource().isPaused())
+                .map(state -> state.resource())
+                .filter(resource -> !proven.contains(resource.id())
+                        && !trials.containsKey(resource.id())
+                        && !workload.excludes(resource.name()))
+                .findFirst()
+                .map(resource -> "the leaderships of " + resource.name() + " have not returned yet");
+    }
+
+    private static RolloutStatus waitingForWork() {
+        return waiting("it has not waited " + WINDOW_TEXT + " for work yet");
+    }
+
+    private static RolloutStatus waiting(String problem) {
+        return RolloutStatus.newBuilder().setProblem(problem).build();
+    }
+
+    private RolloutStatus failedBy(List<Failure> holding) {
+        Optional<Failure> again = holding.stream()
+                .filter(failure -> trialOf(failure).hasFailedAgain())
+                .findFirst();
+        Failure shown = again.orElse(holding.get(0));
+        return RolloutStatus.newBuilder()
+                .setState(again.isPresent() ? State.FAILED_AGAIN : State.FAILED)
+                .addAllFailedResources(holding.stream()
+                        .map(failure -> failure.partition.resourceId())
+                        .toList())
+                .setProblem(describe(shown) + ", although it "
+                        + (shown.worksElsewhere ? "works on another broker" : "worked before this restart")
+                        + ". Correct the cause or roll this version back; 'muster brokers cordon " + me
+                        + "' continues without this broker"
+                        + (shown.kind == Kind.LEAD
+                                ? ". If lead only has to wait, as for a lock, throw RetryLater. If the resource is"
+                                        + " left over, run 'muster resources delete " + shown.partition.resource() + "'"
+                                : ""))
+                .build();
+    }
+
+    private static String describe(Failure failure) {
+        return failure.partition + " has failed (" + failure.reason + ")";
+    }
+
+    private void enter(RolloutStatus next) {
+        if (RolloutGates.hasFailed(next) && !RolloutGates.hasFailed(status)) {
+            LOG.warn("Broker {}: the rollout gate is closed: {}", me, next.getProblem());
+        } else if (RolloutGates.isOpen(next) && !RolloutGates.isOpen(status)) {
+            LOG.info("Broker {}: the rollout gate is open", me);
+        }
+        status = next;
+        if (hasPassed()) {
+            proven.clear();
+        }
+    }
+
+    private RolloutEvidence evidence(Map<Long, List<Failure>> retried, long nowNs) {
+        if (failures.all().isEmpty()) {
+            return RolloutEvidence.getDefaultInstance();
+        }
+        RolloutEvidence.Builder report = RolloutEvidence.newBuilder().setWasOpen(wasOpen);
+        for (Failure failure : failures.all()) {
+            report.addFailures(FailedPartition.newBuilder()
+                    .setResourceId(failure.partition.resourceId())
+                    .setPartition(failure.partition.number())
+                    .setSinceOffset(failure.sinceOffset)
+                    .setSuspect(trials.containsKey(failure.partition.resourceId())
+                            && (workedBefore(failure) || failure.worksElsewhere)));
+        }
+        retried.values()
+                .forEach(ofResource ->
+                        trialOf(ofResource.get(0)).retry(ofResource, nowNs).ifPresent(report::addRetries));
+        return report.build();
+    }
+
+    private boolean hasPassed() {
+        return status.getState() == State.PASSED;
+    }
+
+    RolloutStatus status() {
+        return status;
+    }
+
+    RolloutEvidence evidence() {
+        return evidence;
+    }
+}

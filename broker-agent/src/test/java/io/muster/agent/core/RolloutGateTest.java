@@ -1,0 +1,182 @@
+package io.muster.agent.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.muster.agent.RetryLater;
+import io.muster.log.v1.CordonRecord;
+import io.muster.log.v1.Record;
+import io.muster.log.v1.StateKind;
+import io.muster.metadata.image.PartitionState;
+import io.muster.rpc.v1.RolloutStatus.State;
+import io.muster.rpc.v1.RolloutVerdict;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+/** The rules that need exact control of the calls. {@code RolloutGateSimulationTest} has those that involve other brokers. */
+class RolloutGateTest {
+    private static final int ME = AgentRig.ME;
+    private static final IllegalStateException BROKEN = new IllegalStateException("no such column");
+
+    private final AgentRig rig = new AgentRig();
+    private final RolloutVerdict.Builder verdict = RolloutVerdict.newBuilder().setStart(RolloutVerdict.Start.ROLLING);
+
+    private void join() {
+        rig.rollout = verdict;
+        rig.active();
+    }
+
+    /** Up to a running {@code lead}. */
+    private void offer(String resource) {
+        rig.apply(rig.log.create(resource, StateKind.STATE_NONE, 1, ME, ME));
+        rig.returnAll();
+    }
+
+    private long orders() {
+        return rig.log.at("orders", 0).resource().id();
+    }
+
+    /** The controller finds no excuse for a failure of orders/0. */
+    private RolloutVerdict.Failure.Builder judgeOrders() {
+        return verdict.addFailuresBuilder().setResourceId(orders());
+    }
+
+    private State after(long ms) {
+        rig.passWithLease(ms);
+        return rig.core.rollout().getState();
+    }
+
+    @Test
+    void theWindowBeginsWhenLeadReturns() {
+        join();
+        offer("orders");
+        assertThat(after(20_000)).isEqualTo(State.WAITING);
+        assertThat(rig.core.rollout().getProblem()).isEqualTo("lead of orders/0 is pending");
+
+        rig.returnAll();
+        assertThat(after(9_800)).isEqualTo(State.WAITING);
+        assertThat(after(400)).isEqualTo(State.PASSED);
+    }
+
+    @Test
+    void eachResourceNeedsItsOwnSuccess() {
+        join();
+        offer("orders");
+        rig.returnAll();
+        rig.apply(rig.log.create("payments", StateKind.STATE_NONE, 1, ME, ME));
+
+        assertThat(after(20_000)).isEqualTo(State.WAITING);
+        assertThat(rig.core.rollout().getProblem()).isEqualTo("prepare of payments/0 is pending");
+        rig.finishCalls();
+        assertThat(after(10_200)).isEqualTo(State.PASSED);
+    }
+
+    @Test
+    void theWaitForWorkBeginsAfterMaintenance() {
+        verdict.setInMaintenance(true);
+        join();
+        assertThat(after(30_000)).isEqualTo(State.WAITING);
+
+        verdict.setInMaintenance(false);
+        assertThat(after(9_800)).isEqualTo(State.WAITING);
+        assertThat(after(1_000)).isEqualTo(State.PROVISIONAL);
+    }
+
+    @Test
+    void retryLaterAndACancelledLeadAreNoFailures() {
+        join();
+        offer("orders");
+        judgeOrders();
+        rig.returns(rig.call(), new RetryLater(Duration.ofSeconds(15), "the lock"));
+        assertThat(after(14_000)).isEqualTo(State.WAITING);
+        assertThat(rig.core.rollout().getProblem()).contains("RetryLater", "the lock");
+
+        rig.passWithLease(1_100);
+        rig.apply(rig.log.change("orders", edit -> edit.leader(PartitionState.NONE)));
+        rig.returns(rig.call(), BROKEN);
+        assertThat(after(500)).isEqualTo(State.PROVISIONAL);
+    }
+
+    @Test
+    void oneExceptionClosesItUntilALaterSuccess() {
+        join();
+        offer("orders");
+        judgeOrders();
+        rig.returns(rig.call(), BROKEN);
+        assertThat(after(1_200)).isEqualTo(State.FAILED);
+        assertThat(rig.core.rollout().getProblem()).contains("orders/0", "no such column", "RetryLater", "cordon 1");
+
+        rig.returnAll();
+        assertThat(after(9_800)).isEqualTo(State.FAILED);
+        assertThat(after(400)).isEqualTo(State.PASSED);
+    }
+
+    @Test
+    void aTimeoutIsAFailure() {
+        join();
+        offer("orders");
+        judgeOrders();
+
+        assertThat(after(33_000)).isEqualTo(State.FAILED);
+        assertThat(rig.core.rollout().getProblem()).contains("lead has not returned");
+    }
+
+    @Test
+    void afterAFailedJobRunTheWindowBeginsWithASuccessfulOne() {
+        join();
+        offer("orders");
+        rig.returnAll();
+        judgeOrders();
+        OwnershipHandle job = (OwnershipHandle) rig.owned();
+        job.jobEnded("no such column");
+        assertThat(after(60_000)).isEqualTo(State.FAILED);
+
+        job.jobEnded(null);
+        assertThat(after(9_800)).isEqualTo(State.FAILED);
+        assertThat(after(600)).isEqualTo(State.PASSED);
+    }
+
+    @Test
+    void aCordonOpensItForAsLongAsItLasts() {
+        join();
+        offer("orders");
+        judgeOrders();
+        rig.returns(rig.call(), BROKEN);
+
+        cordon(true);
+        assertThat(after(500)).isEqualTo(State.PROVISIONAL);
+        cordon(false);
+        assertThat(after(300)).isEqualTo(State.FAILED);
+    }
+
+    private void cordon(boolean isOn) {
+        rig.apply(rig.log.append(Record.newBuilder()
+                .setCordon(CordonRecord.newBuilder().setBrokerId(ME).setCordoned(isOn))
+                .build()));
+    }
+
+    @Test
+    void aPausedOrDeletedResourceNoLongerClosesIt() {
+        join();
+        offer("orders");
+        RolloutVerdict.Failure.Builder failure = judgeOrders();
+        rig.returns(rig.call(), BROKEN);
+        rig.apply(rig.log.change("orders", edit -> edit.leader(PartitionState.NONE)));
+        assertThat(after(15_000)).isEqualTo(State.FAILED);
+
+        failure.setObsolete(true);
+        assertThat(after(600)).isEqualTo(State.PROVISIONAL);
+    }
+
+    @Test
+    void underAnOlderControllerOnlyServiceElsewhereClosesIt() {
+        rig.active();
+        offer("orders");
+        rig.returns(rig.call(), BROKEN);
+        rig.apply(rig.log.change("orders", edit -> edit.leader(PartitionState.NONE)));
+        assertThat(after(1_000)).isEqualTo(State.WAITING);
+
+        rig.pass(600);
+        rig.renew(rig.renewal(rig.heartbeat().getSequence()).addServedElsewhere(orders()));
+        assertThat(after(20_000)).isEqualTo(State.FAILED);
+    }
+}

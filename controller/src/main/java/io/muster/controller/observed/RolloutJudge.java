@@ -1,0 +1,99 @@
+package io.muster.controller.observed;
+
+import io.muster.client.status.RolloutGates;
+import io.muster.controller.placement.BrokerUse;
+import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.broker.Broker;
+import io.muster.rpc.v1.FailedPartition;
+import io.muster.rpc.v1.PartitionStatus.Service;
+import io.muster.rpc.v1.RolloutEvidence;
+import io.muster.rpc.v1.RolloutVerdict;
+import io.muster.rpc.v1.RolloutVerdict.Start;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+/**
+ * Tells a broker's rollout gate what only the controller knows: whether the cluster kept running during its restart, and how its failed
+ * partitions fare in other processes. A partition counts as having worked unless one of them reported a failure. Thread-safe.
+ */
+final class RolloutJudge {
+    private final long termOffset;
+    private final Map<Integer, BrokerReport> reports;
+    /** The last report of each broker's previous process, if that ran in this term. */
+    private final Map<Integer, RolloutReport> predecessors = new ConcurrentHashMap<>();
+
+    /** @param reports a live view, by broker id */
+    RolloutJudge(long termOffset, Map<Integer, BrokerReport> reports) {
+        this.termOffset = termOffset;
+        this.reports = reports;
+    }
+
+    void replaced(int broker, BrokerReport predecessor) {
+        predecessors.put(broker, predecessor.rollout());
+    }
+
+    void forget(int broker) {
+        predecessors.remove(broker);
+    }
+
+    RolloutVerdict judge(Observation observation, Broker broker) {
+        long stopOffset =
+                predecessors.getOrDefault(broker.id(), RolloutReport.NONE).runningOffset();
+        RolloutVerdict.Builder verdict = RolloutVerdict.newBuilder()
+                .setStart(start(observation, broker, stopOffset > 0 ? stopOffset : termOffset))
+                .setInMaintenance(BrokerUse.of(observation.image(), broker) == BrokerUse.MAINTENANCE);
+        RolloutEvidence evidence =
+                observation.broker(broker.id()).report().rollout().evidence();
+        long restartOffset = stopOffset > 0 ? stopOffset : broker.epoch();
+        // Long after its start, a process is excused by any other that fails too.
+        long excusedUntil = evidence.getWasOpen() ? Long.MAX_VALUE : restartOffset;
+        for (FailedPartition failure : evidence.getFailuresList()) {
+            boolean isNew = failure.getResourceId() >= restartOffset;
+            verdict.addFailures(locate(observation, broker.id(), failure)
+                    .setFailedBefore(failure.getSuspect() && (isNew || isExcused(broker.id(), failure, excusedUntil))));
+        }
+        return verdict.build();
+    }
+
+    /** A start is cold unless another process is older than {@code stopOffset}, or was ready a whole window before this one. */
+    private static Start start(Observation observation, Broker broker, long stopOffset) {
+        long earlyMs = broker.absence().seenMs() - RolloutGates.WINDOW.toMillis();
+        Start start = Start.COLD;
+        for (Broker other : observation.image().brokers()) {
+            if (other.id() != broker.id()
+                    && other.isLive()
+                    && (other.epoch() < stopOffset || other.absence().seenMs() <= earlyMs)) {
+                if (observation.broker(other.id()).isHeard()) {
+                    return Start.ROLLING;
+                }
+                start = Start.UNDECIDED;
+            }
+        }
+        return start;
+    }
+
+    private static RolloutVerdict.Failure.Builder locate(Observation observation, int broker, FailedPartition failure) {
+        RolloutVerdict.Failure.Builder verdict = RolloutVerdict.Failure.newBuilder()
+                .setResourceId(failure.getResourceId())
+                .setPartition(failure.getPartition());
+        MetadataImage image = observation.image();
+        PartitionState state =
+                image.partition(failure.getResourceId(), failure.getPartition()).orElse(null);
+        if (state == null || state.resource().isPaused()) {
+            return verdict.setObsolete(true);
+        }
+        return verdict.setServedElsewhere(state.leader() != broker
+                && observation.service(state) == Service.SERVED
+                && !observation.broker(state.leader()).report().rollout().lists(failure));
+    }
+
+    private boolean isExcused(int broker, FailedPartition failure, long untilOffset) {
+        Stream<RolloutReport> others = reports.entrySet().stream()
+                .filter(other -> other.getKey() != broker)
+                .map(other -> other.getValue().rollout());
+        return Stream.concat(others, predecessors.values().stream())
+                .anyMatch(report -> report.excuses(failure, untilOffset));
+    }
+}
