@@ -1,11 +1,12 @@
 package io.muster.agent.core;
 
+import io.muster.agent.Partition;
 import io.muster.agent.core.FailedPartitions.Failure;
 import io.muster.agent.core.FailedPartitions.Kind;
-import io.muster.agent.Partition;
 import io.muster.client.status.RolloutGates;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.broker.HandledResources;
 import io.muster.rpc.v1.FailedPartition;
@@ -39,6 +40,7 @@ final class RolloutGate {
     /** The gate has no timer of its own, because heartbeats wake the agent often enough. */
     private static final long CHECK_INTERVAL_NS = 100_000_000L;
 
+    private static final String WAITS_FOR_WORK = "it has not waited " + WINDOW_TEXT + " for work yet";
     private static final RolloutStatus PASSED =
             RolloutStatus.newBuilder().setState(State.PASSED).build();
     private static final RolloutStatus PROVISIONAL =
@@ -150,21 +152,21 @@ final class RolloutGate {
     }
 
     void renewed(LeaseRenewal renewal, long nowNs) {
-        if (!controllerJudges) {
-            judgeWithoutVerdict(renewal);
-        } else if (renewal.hasRollout()) {
-            RolloutVerdict verdict = renewal.getRollout();
-            start = start == Start.UNDECIDED ? verdict.getStart() : start;
-            isInMaintenance = verdict.getInMaintenance();
+        RolloutVerdict verdict = renewal.getRollout();
+        isInMaintenance = verdict.getInMaintenance();
+        if (start == Start.UNDECIDED) {
+            start = controllerJudges ? verdict.getStart() : Start.ROLLING;
+        }
+        if (controllerJudges) {
             failures.judged(verdict.getFailuresList(), nowNs);
+        } else {
+            judgeWithoutVerdict(renewal);
         }
         checkAtNs = Long.MIN_VALUE;
     }
 
     /** A controller of an earlier release knows only the evidence of {@link NeverServedResources}. */
     private void judgeWithoutVerdict(LeaseRenewal renewal) {
-        start = start == Start.UNDECIDED ? Start.ROLLING : start;
-        isInMaintenance = false;
         for (Failure failure : failures.all()) {
             failure.failedBefore |= !failure.isJudged;
             failure.isJudged = true;
@@ -249,16 +251,21 @@ final class RolloutGate {
             return PROVISIONAL;
         }
         return awaited.map(RolloutGate::waiting)
-                .orElse(hasLasted(newestTrialNs, nowNs) ? PROVISIONAL : waitingForWork());
+                .orElse(hasLasted(newestTrialNs, nowNs) ? PROVISIONAL : waiting(WAITS_FOR_WORK));
     }
 
     private boolean holds(Failure failure) {
         ResourceTrial trial = trialOf(failure);
-        if (!failure.isJudged || start == Start.UNDECIDED || (status.getState() == State.PROVISIONAL && wasOpen && trial.isWorking())) {
+        boolean mayYetPass = wasOpen && status.getState() == State.PROVISIONAL && trial.isWorking();
+        if (!isJudged(failure) || mayYetPass) {
             return false;
         }
         // An outage may have ended since the failure, so an open gate waits for the retry.
         return workedBefore(failure) || (failure.worksElsewhere && (!wasOpen || trial.hasFailedAgain()));
+    }
+
+    private boolean isJudged(Failure failure) {
+        return failure.isJudged && start != Start.UNDECIDED;
     }
 
     private boolean workedBefore(Failure failure) {
@@ -276,7 +283,7 @@ final class RolloutGate {
                 .findFirst()
                 .or(() -> onTrial.values().stream()
                         .flatMap(List::stream)
-                        .filter(failure -> !failure.isJudged || start == Start.UNDECIDED || failure.isServedElsewhere())
+                        .filter(failure -> !isJudged(failure) || failure.isServedElsewhere())
                         .findFirst()
                         .map(failure -> describe(failure) + "; waiting to see whether it works on another broker"))
                 .or(() -> awaitedWork(image, nowNs));
@@ -287,7 +294,7 @@ final class RolloutGate {
             return Optional.of("it gets no work during its maintenance; 'muster operations cancel' ends that");
         }
         if (!hasLasted(availableSinceNs, nowNs)) {
-            return Optional.of(waitingForWork().getProblem());
+            return Optional.of(WAITS_FOR_WORK);
         }
         if (wasOpen || lastLeadNs == Nanos.NEVER || hasLasted(lastLeadNs, nowNs)) {
             return Optional.empty();
@@ -295,16 +302,12 @@ final class RolloutGate {
         // Many leaderships take a while to return, and those of another resource may be the last.
         return image.partitionsOn(me)
                 .filter(state -> state.replica(0) == me && !state.resource().isPaused())
-                .map(state -> state.resource())
+                .map(PartitionState::resource)
                 .filter(resource -> !proven.contains(resource.id())
                         && !trials.containsKey(resource.id())
                         && !workload.excludes(resource.name()))
                 .findFirst()
                 .map(resource -> "the leaderships of " + resource.name() + " have not returned yet");
-    }
-
-    private static RolloutStatus waitingForWork() {
-        return waiting("it has not waited " + WINDOW_TEXT + " for work yet");
     }
 
     private static RolloutStatus waiting(String problem) {

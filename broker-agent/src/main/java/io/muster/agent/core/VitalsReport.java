@@ -2,6 +2,7 @@ package io.muster.agent.core;
 
 import io.muster.agent.Partition;
 import io.muster.rpc.v1.BrokerVitals;
+import io.muster.rpc.v1.ControllerFailures;
 import io.muster.rpc.v1.RolloutEvidence;
 import io.muster.rpc.v1.StatusUpdate;
 import java.time.Duration;
@@ -27,6 +28,7 @@ final class VitalsReport {
     private final NeverServedResources neverServed;
     private final RolloutGate rollout;
     private RolloutEvidence sentEvidence = RolloutEvidence.getDefaultInstance();
+    private ControllerFailures ofController = ControllerFailures.getDefaultInstance();
     private String lastGiveUp = "";
     private volatile BrokerVitals space = BrokerVitals.getDefaultInstance();
     private @Nullable BrokerVitals sent;
@@ -83,6 +85,11 @@ final class VitalsReport {
                 .build();
     }
 
+    /** Keeps them for the first update of the next session. */
+    void carry(ControllerFailures failures) {
+        ofController = failures;
+    }
+
     void repeatAll() {
         sent = null;
         sentEvidence = RolloutEvidence.getDefaultInstance();
@@ -97,6 +104,9 @@ final class VitalsReport {
                 .setRollout(rollout.status())
                 .setLastGiveUp(giveUpsNs.isEmpty() ? "" : lastGiveUp)
                 .build();
+        if (sent == null && ofController.getFailuresCount() > 0) {
+            update.setControllerFailures(ofController);
+        }
         if (!vitals.equals(sent)) {
             sent = vitals;
             update.setVitals(vitals);

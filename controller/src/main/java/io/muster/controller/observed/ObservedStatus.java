@@ -112,7 +112,7 @@ public final class ObservedStatus {
         return refused.current(nowNs);
     }
 
-    RolloutJudge rollouts() {
+    public RolloutJudge rollouts() {
         return rollouts;
     }
 

@@ -5,11 +5,13 @@ import io.muster.controller.placement.BrokerUse;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
+import io.muster.rpc.v1.ControllerFailures;
 import io.muster.rpc.v1.FailedPartition;
 import io.muster.rpc.v1.PartitionStatus.Service;
 import io.muster.rpc.v1.RolloutEvidence;
 import io.muster.rpc.v1.RolloutVerdict;
 import io.muster.rpc.v1.RolloutVerdict.Start;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
@@ -18,10 +20,10 @@ import java.util.stream.Stream;
  * Tells a broker's rollout gate what only the controller knows: whether the cluster kept running during its restart, and how its failed
  * partitions fare in other processes. A partition counts as having worked unless one of them reported a failure. Thread-safe.
  */
-final class RolloutJudge {
+public final class RolloutJudge {
     private final long termOffset;
     private final Map<Integer, BrokerReport> reports;
-    /** The last report of each broker's previous process, if that ran in this term. */
+    /** The last report of each broker's previous process, if that ran in this term or on the last controller's node. */
     private final Map<Integer, RolloutReport> predecessors = new ConcurrentHashMap<>();
 
     /** @param reports a live view, by broker id */
@@ -32,6 +34,20 @@ final class RolloutJudge {
 
     void replaced(int broker, BrokerReport predecessor) {
         predecessors.put(broker, predecessor.rollout());
+    }
+
+    /** The failures that the broker has last reported. */
+    public List<FailedPartition> failuresOf(int broker) {
+        BrokerReport report = reports.get(broker);
+        return report == null ? List.of() : report.rollout().evidence().getFailuresList();
+    }
+
+    /** Takes over what an earlier controller knew of its own broker. */
+    public void inherit(ControllerFailures carried) {
+        RolloutEvidence evidence = RolloutEvidence.newBuilder()
+                .addAllFailures(carried.getFailuresList())
+                .build();
+        predecessors.computeIfAbsent(carried.getBrokerId(), unused -> RolloutReport.of(evidence, 0));
     }
 
     void forget(int broker) {

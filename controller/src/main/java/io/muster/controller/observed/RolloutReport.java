@@ -21,13 +21,16 @@ record RolloutReport(RolloutEvidence evidence, Map<Long, Map<Integer, FailedPart
         if (!heartbeat.getStatus().hasRollout()) {
             return offset == runningOffset ? this : new RolloutReport(evidence, failures, offset);
         }
-        RolloutEvidence next = heartbeat.getStatus().getRollout();
+        return of(heartbeat.getStatus().getRollout(), offset);
+    }
+
+    static RolloutReport of(RolloutEvidence evidence, long runningOffset) {
         Map<Long, Map<Integer, FailedPartition>> index = new HashMap<>();
-        for (FailedPartition failure : next.getFailuresList()) {
+        for (FailedPartition failure : evidence.getFailuresList()) {
             index.computeIfAbsent(failure.getResourceId(), unused -> new HashMap<>())
                     .put(failure.getPartition(), failure);
         }
-        return new RolloutReport(next, index, offset);
+        return new RolloutReport(evidence, index, runningOffset);
     }
 
     boolean lists(FailedPartition failure) {

@@ -220,6 +220,11 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
     }
 
     @Override
+    public int controllerId() {
+        return leadership.leaderId();
+    }
+
+    @Override
     public boolean isVoter(int node) {
         return log.replication().voters().stream().anyMatch(voter -> voter.nodeId() == node);
     }

@@ -10,6 +10,9 @@ public interface ControllerStatus {
     /** The epoch in which this voter is the controller; 0 when it is not. */
     long epoch();
 
+    /** The node id of the controller, as far as it is known; otherwise -1. */
+    int controllerId();
+
     /** The committed image of this voter. */
     MetadataImage image();
 

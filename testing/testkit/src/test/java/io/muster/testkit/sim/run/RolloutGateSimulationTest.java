@@ -8,6 +8,7 @@ import io.muster.log.v1.OwnershipMode;
 import io.muster.log.v1.StateKind;
 import io.muster.rpc.v1.RolloutStatus;
 import io.muster.rpc.v1.RolloutStatus.State;
+import io.muster.rpc.v1.SessionDown;
 import io.muster.rpc.v1.SessionUp;
 import io.muster.testkit.invariant.InvariantBroken;
 import io.muster.testkit.sim.nemesis.DeployGates;
@@ -23,12 +24,15 @@ import java.util.SplittableRandom;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A rollout that waits for nothing but each node's gate. Every node is a voter, so it also restarts the controller. */
+@Tag("scenarios")
 class RolloutGateSimulationTest {
     private static final long SECOND = 1_000_000_000;
     private static final List<Integer> BROKERS = List.of(1, 2, 3);
@@ -144,6 +148,33 @@ class RolloutGateSimulationTest {
 
         assertThat(rollOut(id -> {})).isEqualTo(3);
         assertThat(rollOut(id -> {})).isEqualTo(3);
+    }
+
+    /** Only the controller's own process has seen the job fail. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theFailuresOfTheControllersBrokerOutlastItsRestart(boolean areCarried) {
+        start(
+                new PlantedBugs() {
+                    @Override
+                    public SessionDown down(SessionDown honest) {
+                        return areCarried || !honest.hasRenewal()
+                                ? honest
+                                : honest.toBuilder()
+                                        .setRenewal(honest.getRenewal().toBuilder().clearControllerFailures())
+                                        .build();
+                    }
+                },
+                3,
+                2);
+        int controller = cluster.quorum().leader();
+        Objects.requireNonNull(cluster.node(controller).broker()).failJobs();
+        inject(Fault.JOB, (id, partition) -> id == controller);
+        cluster.runFor(5 * SECOND);
+
+        restart(controller, id -> {});
+
+        assertThat(passesWithin(40, controller)).isEqualTo(areCarried);
     }
 
     @ParameterizedTest
