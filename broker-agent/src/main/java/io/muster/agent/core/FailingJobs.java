@@ -43,7 +43,8 @@ final class FailingJobs {
     void takeChanges(BiConsumer<OwnershipHandle, String> action) {
         changes.keySet().stream()
                 .sorted(Comparator.comparing(ownership -> ownership.partition().toString())) // a seed must replay
-                .forEachOrdered(ownership -> action.accept(ownership, Objects.requireNonNull(changes.remove(ownership))));
+                .forEachOrdered(
+                        ownership -> action.accept(ownership, Objects.requireNonNull(changes.remove(ownership))));
     }
 
     int count() {

@@ -103,7 +103,8 @@ final class Reports {
     private void updateGate(LocalReplica replica, long nowNs) {
         AwaitedCall overdue = deadlines.overdue(replica);
         if (overdue != null && !replica.isReleasing()) {
-            FailedPartitions.Kind kind = replica.target().leads() ? FailedPartitions.Kind.TIMEOUT : FailedPartitions.Kind.REPLICA;
+            FailedPartitions.Kind kind =
+                    replica.target().leads() ? FailedPartitions.Kind.TIMEOUT : FailedPartitions.Kind.REPLICA;
             vitals.rollout().failed(replica, kind, overdue.problem(), nowNs);
         }
         vitals.rollout().update(replica, nowNs);

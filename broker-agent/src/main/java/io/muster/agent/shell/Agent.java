@@ -150,8 +150,25 @@ public final class Agent implements AutoCloseable {
         this.timer = new SessionTimer(core, inbox, CLOCK, voters);
         this.leaseNs = core.leaseNs();
         this.releaseNs = core.releaseTime().toNanos();
-        this.status =
-                new AgentStatus(AgentState.JOINING, "not started", -1, "", 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, "", "", core.rollout().getProblem());
+        this.status = new AgentStatus(
+                AgentState.JOINING,
+                "not started",
+                -1,
+                "",
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                "",
+                "",
+                core.rollout().getProblem());
         this.thread = Threads.daemon("muster-agent-" + settings.nodeId(), this::run);
     }
 

@@ -132,7 +132,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
                 return;
             }
         }
-        respond(context, new HttpReply(404, "not found; try /metrics, /routes, /livez, /readyz, /rolloutz or /can-stop\n"));
+        respond(
+                context,
+                new HttpReply(404, "not found; try /metrics, /routes, /livez, /readyz, /rolloutz or /can-stop\n"));
     }
 
     private void serveRoutes(ChannelHandlerContext context, String query, boolean asStream) {

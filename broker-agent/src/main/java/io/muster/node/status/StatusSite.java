@@ -36,15 +36,16 @@ import java.util.function.Supplier;
 /** Serves {@code /} and {@code /status/*}. Apart from one warm-up on a voter, it is idle while no page is open. Thread-safe. */
 public final class StatusSite implements Site, AutoCloseable {
     /** Explains how to enable the page. */
-    public static final Site DISABLED = (request, channel) -> new QueryStringDecoder(request.uri())
-                    .rawPath()
-                    .matches("/(status(/.*)?)?")
-            ? Optional.of(CompletableFuture.completedFuture(new HttpReply(
-                    404,
-                    "The status page is disabled, which is the default if TLS is required and HTTP is plaintext. Set "
-                            + StatusPageKeys.ENABLED.name()
-                            + "=true to enable it. Other routes: /metrics, /routes, /livez, /readyz, /rolloutz, /can-stop\n")))
-            : Optional.empty();
+    public static final Site DISABLED = (request, channel) ->
+            new QueryStringDecoder(request.uri()).rawPath().matches("/(status(/.*)?)?")
+                    ? Optional.of(
+                            CompletableFuture.completedFuture(
+                                    new HttpReply(
+                                            404,
+                                            "The status page is disabled, which is the default if TLS is required and HTTP is plaintext. Set "
+                                                    + StatusPageKeys.ENABLED.name()
+                                                    + "=true to enable it. Other routes: /metrics, /routes, /livez, /readyz, /rolloutz, /can-stop\n")))
+                    : Optional.empty();
 
     private static final String PREFIX = "/status/";
     private static final String API = "api/";

@@ -229,6 +229,7 @@ class StatusReportsTest {
                         .setRecentOverlaps(3)
                         .setDataFreeBytes(5)
                         .setDataTotalBytes(100)
+                        .setRollout(rig.core.rollout())
                         .build());
     }
 

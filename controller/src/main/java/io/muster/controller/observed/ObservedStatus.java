@@ -72,7 +72,8 @@ public final class ObservedStatus {
             DepartedBrokers departed,
             MetadataImage image,
             long nowNs) {
-        return new ObservedStatus(liveness, leaseNs, departed, new RecentGrants(image.nextOffset()), image.nextOffset(), nowNs);
+        return new ObservedStatus(
+                liveness, leaseNs, departed, new RecentGrants(image.nextOffset()), image.nextOffset(), nowNs);
     }
 
     /** A heartbeat of the broker's current session has arrived. */

@@ -67,8 +67,8 @@ class RolloutTest {
         try (Cluster cluster = new Cluster(dir, 3, version.applications(isInstalled::get))) {
             synchronized (STARTING) {
                 cluster.start(1, 2, 3);
-                await().atMost(Cluster.TIMEOUT).until(() -> cluster.nodes().stream()
-                        .allMatch(node -> passes(node.muster())));
+                await().atMost(Cluster.TIMEOUT)
+                        .until(() -> cluster.nodes().stream().allMatch(node -> passes(node.muster())));
             }
             await().atMost(Cluster.TIMEOUT).during(RolloutGates.WINDOW).until(() -> isServed(cluster, version));
             isInstalled.set(true);
@@ -121,7 +121,8 @@ class RolloutTest {
         await().atMost(Cluster.TIMEOUT)
                 .during(RolloutGates.WINDOW.multipliedBy(2))
                 .failFast("the gate has opened", () -> member.rolloutProblem().isEmpty())
-                .untilAsserted(() -> assertThat(member.rolloutProblem().orElse("")).contains("orders/", Version.ERROR));
+                .untilAsserted(
+                        () -> assertThat(member.rolloutProblem().orElse("")).contains("orders/", Version.ERROR));
         assertThat(Answers.await(cluster.admin.canStop(2)).getReasonsList())
                 .anyMatch(reason -> reason.contains(Version.ERROR));
         await().atMost(Cluster.TIMEOUT)

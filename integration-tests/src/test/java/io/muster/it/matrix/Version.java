@@ -48,8 +48,8 @@ enum Version {
 
     /** @param isInstalled whether a process that starts now runs this version */
     List<Application> applications(BooleanSupplier isInstalled) {
-        ResourceSpec spec = ResourceSpec.of(
-                this == JOB_FAILED_BEFORE ? 3 : 6, this == PREPARE_THROWS_WITHOUT_STANDBYS ? 1 : 2);
+        ResourceSpec spec =
+                ResourceSpec.of(this == JOB_FAILED_BEFORE ? 3 : 6, this == PREPARE_THROWS_WITHOUT_STANDBYS ? 1 : 2);
         Application orders = new Orders(this, spec, isInstalled);
         return this == ONE_OF_TWO_RESOURCES
                 ? List.of(orders, Application.stateless("healthy", spec, (node, ledger) -> ownership -> () -> {}))

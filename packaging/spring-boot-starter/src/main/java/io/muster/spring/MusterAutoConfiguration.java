@@ -139,7 +139,8 @@ public class MusterAutoConfiguration {
                     .orElse(Map.of())
                     .values()
                     .stream()
-                    .anyMatch(group -> group.include() != null && group.include().contains("musterRollout"));
+                    .anyMatch(
+                            group -> group.include() != null && group.include().contains("musterRollout"));
         }
     }
 

@@ -58,7 +58,9 @@ public final class BrokerReports {
         facts.add("Failing", isCurrent || status.getFailingReplicas() > 0 ? status.getFailingReplicas() : "")
                 .add("Stuck", isCurrent || status.getStuckReplicas() > 0 ? status.getStuckReplicas() : "")
                 .add("NeverServed", isCurrent ? neverServed(status) : "")
-                .add("RolloutGate", RolloutGates.of(broker).map(BrokerReports::gate).orElse(""))
+                .add(
+                        "RolloutGate",
+                        RolloutGates.of(broker).map(BrokerReports::gate).orElse(""))
                 .add("FailingJob", isCurrent ? status.getVitals().getJobFailure() : "")
                 .add("Lapses", status.hasVitals() ? status.getVitals().getRecentLapses() + " in 5 minutes" : "")
                 .add("Overlaps", status.hasVitals() ? status.getVitals().getRecentOverlaps() + " in 24 hours" : "")

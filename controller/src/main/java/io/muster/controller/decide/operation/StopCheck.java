@@ -101,7 +101,8 @@ public final class StopCheck {
                     .map(failed -> BrokerHealth.describe("broker " + id, failed)
                             + "; correct, restart or cordon that broker first")
                     .or(() -> evidence.failedGate(id)
-                            .filter(gate -> gate.getFailedResourcesList().stream().anyMatch(this::isNeededFor))
+                            .filter(gate ->
+                                    gate.getFailedResourcesList().stream().anyMatch(this::isNeededFor))
                             .map(gate -> RolloutGates.describe("broker " + id, gate)))
                     .ifPresent(this::object);
         }
@@ -167,7 +168,8 @@ public final class StopCheck {
                 .filter(broker -> !stopping.contains(broker.id()) && broker.hasApplication())
                 .toList();
         String resource = state.resource().name();
-        return !others.isEmpty() && others.stream().allMatch(broker -> broker.workload().excludes(resource))
+        return !others.isEmpty()
+                        && others.stream().allMatch(broker -> broker.workload().excludes(resource))
                 ? "; if a release has removed its workload for good, run 'muster resources delete " + resource + "'"
                 : "";
     }

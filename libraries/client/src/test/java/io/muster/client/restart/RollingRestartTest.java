@@ -152,7 +152,8 @@ class RollingRestartTest {
             cluster.gate(broker.getId(), broker.getId() == 1 ? closed : RolloutStatus.State.PASSED);
         };
 
-        RestartReport report = new RollingRestart(admin, restarter, listener, SHORT).run(cluster.plan(RestartScope.ALL));
+        RestartReport report =
+                new RollingRestart(admin, restarter, listener, SHORT).run(cluster.plan(RestartScope.ALL));
 
         assertThat(report.end()).as(report.reason()).isEqualTo(End.DONE);
         assertThat(changes).isExhausted();

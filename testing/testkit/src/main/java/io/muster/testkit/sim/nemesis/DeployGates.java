@@ -31,7 +31,9 @@ public final class DeployGates {
     /** The same for {@code /rolloutz}. */
     public static boolean passesGate(SimNode node) {
         SimBroker broker = node.broker();
-        return broker != null && isReady(node) && RolloutGates.isOpen(broker.core().rollout());
+        return broker != null
+                && isReady(node)
+                && RolloutGates.isOpen(broker.core().rollout());
     }
 
     /** True if the controller knows of a broker that has never served a resource that others serve, or has failed its rollout gate. */

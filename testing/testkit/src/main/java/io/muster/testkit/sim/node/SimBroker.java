@@ -510,7 +510,9 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
     @Override
     public void ownershipChanged(OwnershipHandle ownership) {
         if (core.image()
-                .partition(ownership.partition().resourceId(), ownership.partition().number())
+                .partition(
+                        ownership.partition().resourceId(),
+                        ownership.partition().number())
                 .filter(state -> state.leader() == brokerId)
                 .isPresent()) { // it has ended without a revoke, so it may have been given up
             workRecord.failed();

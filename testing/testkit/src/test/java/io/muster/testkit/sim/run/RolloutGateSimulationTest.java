@@ -119,7 +119,9 @@ class RolloutGateSimulationTest {
         assertThat(within(20, () -> DeployGates.canStop(cluster, 1))).isTrue();
 
         restart(1, id -> {});
-        assertThat(passesWithin(40, 1)).as("its predecessor's failures excuse nothing").isFalse();
+        assertThat(passesWithin(40, 1))
+                .as("its predecessor's failures excuse nothing")
+                .isFalse();
 
         assertThat(rollOut(broken::remove)).isEqualTo(3);
     }
@@ -161,7 +163,8 @@ class RolloutGateSimulationTest {
                         return areCarried || !honest.hasRenewal()
                                 ? honest
                                 : honest.toBuilder()
-                                        .setRenewal(honest.getRenewal().toBuilder().clearControllerFailures())
+                                        .setRenewal(
+                                                honest.getRenewal().toBuilder().clearControllerFailures())
                                         .build();
                     }
                 },
