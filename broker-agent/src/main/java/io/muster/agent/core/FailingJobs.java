@@ -39,6 +39,10 @@ final class FailingJobs {
         return !streaks.isEmpty() && streaks.containsKey(ownership);
     }
 
+    boolean hasChanges() {
+        return !changes.isEmpty();
+    }
+
     /** Passes on each ownership whose job has failed or recovered, with the last failure or an empty string. */
     void takeChanges(BiConsumer<OwnershipHandle, String> action) {
         changes.keySet().stream()
