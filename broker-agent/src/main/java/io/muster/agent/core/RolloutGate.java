@@ -181,7 +181,8 @@ final class RolloutGate {
     void tick(MetadataImage image, @Nullable Broker self, boolean isReady, long nowNs) {
         offset = image.nextOffset();
         availableSinceNs = isReady && !isInMaintenance ? Math.min(availableSinceNs, nowNs) : Nanos.NEVER;
-        boolean isAtRest = hasPassed() && evidence.getFailuresCount() == 0 && failures.all().isEmpty() && !jobs.hasChanges();
+        boolean hasNoFailure = failures.all().isEmpty() && evidence.getFailuresCount() == 0;
+        boolean isAtRest = hasPassed() && hasNoFailure && !jobs.hasChanges();
         if (nowNs < checkAtNs || self == null || isAtRest) {
             return;
         }
