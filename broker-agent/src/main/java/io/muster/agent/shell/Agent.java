@@ -150,8 +150,25 @@ public final class Agent implements AutoCloseable {
         this.timer = new SessionTimer(core, inbox, CLOCK, voters);
         this.leaseNs = core.leaseNs();
         this.releaseNs = core.releaseTime().toNanos();
-        this.status =
-                new AgentStatus(AgentState.JOINING, "not started", -1, "", 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, "", "");
+        this.status = new AgentStatus(
+                AgentState.JOINING,
+                "not started",
+                -1,
+                "",
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                "",
+                "",
+                core.rollout().getProblem());
         this.thread = Threads.daemon("muster-agent-" + settings.nodeId(), this::run);
     }
 
@@ -268,7 +285,8 @@ public final class Agent implements AutoCloseable {
                 replicas.failing(),
                 replicas.waiting(),
                 core.addressProblem(),
-                core.serviceProblem());
+                core.serviceProblem(),
+                core.rollout().getProblem());
         if (state == AgentState.ACTIVE) {
             active.complete(null);
         } else if (state == AgentState.FAILED) {
