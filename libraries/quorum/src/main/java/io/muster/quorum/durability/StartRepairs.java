@@ -10,6 +10,7 @@ import io.muster.quorum.files.DiskFailure;
 import io.muster.quorum.files.InterruptedInstall;
 import io.muster.quorum.files.ReplacedFiles;
 import io.muster.quorum.files.SegmentRepair;
+import io.muster.quorum.files.VoterMilestones;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +29,7 @@ public final class StartRepairs {
     public static void finishMoves(StorageDirectory storage) {
         try {
             ReplacedFiles.finishMove(storage);
-            InterruptedInstall.repair(storage.raftDirectory());
+            InterruptedInstall.repair(storage.raftDirectory(), new VoterMilestones(storage).wasBootstrapped());
         } catch (IOException e) {
             throw new MusterException(ErrorCode.FAILED_PRECONDITION, DiskFailure.sentence(storage.path(), e), e);
         }

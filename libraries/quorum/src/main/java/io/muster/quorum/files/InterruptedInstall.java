@@ -16,11 +16,15 @@ import java.util.Optional;
 public final class InterruptedInstall {
     private InterruptedInstall() {}
 
-    /** Makes {@code sm} hold a snapshot that covers the start of the log; {@link SegmentRepair} does the last step. May itself be interrupted. */
-    public static void repair(Path raftDirectory) throws IOException {
+    /**
+     * Makes {@code sm} hold a snapshot that covers the start of the log; {@link SegmentRepair} does the last step. May itself be interrupted.
+     *
+     * @param hadEntries true if an entry was committed here, so that a blank log has lost its snapshot
+     */
+    public static void repair(Path raftDirectory, boolean hadEntries) throws IOException {
         for (Path group : RaftFiles.list(raftDirectory)) {
             putSnapshotsBack(group);
-            if (RaftFiles.lacksStart(raftDirectory)) {
+            if (RaftFiles.lacksStart(raftDirectory) || (hadEntries && RaftFiles.isBlank(raftDirectory))) {
                 installReceived(group);
             }
             FileTree.delete(group.resolve("tmp")); // Ratis never deletes the snapshots that it has not installed

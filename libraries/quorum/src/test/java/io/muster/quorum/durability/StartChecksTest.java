@@ -27,6 +27,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What was done to the Raft files of a voter is said in a sentence before Ratis opens them. */
 @Tag("gate")
@@ -192,15 +194,21 @@ class StartChecksTest {
     }
 
     /** If Ratis cannot move its snapshots aside, it deletes them before it moves the received one in. */
-    @Test
-    void aPurgedLogNeedsItsSnapshotOrOneThatWasReceived() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aPurgedLogNeedsItsSnapshotOrOneThatWasReceived(boolean isWhollyPurged) throws Exception {
         Node node = quorum.start(1);
         quorum.awaitLeader(); // closes the first segment
+        await().until(() ->
+                node.log.replication().appliedIndex() == node.log.reached().lastIndex());
         node.log.takeSnapshot().toCompletableFuture().join();
         quorum.stop(1);
-        Files.delete(RaftFiles.segments(storage.resolve("raft")).get(0).file());
+        List<RaftFiles.Segment> segments = RaftFiles.segments(storage.resolve("raft"));
+        for (RaftFiles.Segment segment : isWhollyPurged ? segments : segments.subList(0, 1)) {
+            Files.delete(segment.file());
+        }
         Path received = Files.move(current.resolveSibling("sm"), dir.resolve("received"));
-        assertRefused("the start of the log is lost");
+        assertRefused(isWhollyPurged ? "is missing" : "the start of the log is lost");
 
         Files.move(
                 received, Files.createDirectory(current.resolveSibling("tmp")).resolve("snapshot-1"));
