@@ -50,9 +50,11 @@ final class EventfulLife {
 
         Path volume = root.resolve("volume");
         int follower = quorum.follower();
+        endFaults();
         quorum.stop(follower);
         Files.move(quorum.directory(follower), volume);
         restart("blank disk", follower);
+        endFaults();
         quorum.stop(follower);
         Files.move(quorum.directory(follower), root.resolve("discarded"));
         Files.move(volume, quorum.directory(follower));
@@ -61,13 +63,14 @@ final class EventfulLife {
         begin("restart", anyVoter);
         quorum.stopAll();
         quorum.goOn();
-        begin("after the faults", root.resolve("nothing"));
+        endFaults();
         quorum.goOn();
     }
 
     /** The leader stops with entries that no other voter has, and returns after so many changes. */
     private void returnAfterLeading(String phase, int changes) throws Exception {
-        begin("election before " + phase, root.resolve("nothing"));
+        note(PHASE, "election");
+        endFaults();
         int former = quorum.strandLeader();
         List<Integer> others =
                 FragileQuorum.VOTERS.stream().filter(id -> id != former).toList();
@@ -87,6 +90,10 @@ final class EventfulLife {
         System.err.println("phase: " + phase);
         note(PHASE, phase);
         JournalledDisk.failEachKindOnce(++round, failing);
+    }
+
+    private void endFaults() throws IOException {
+        JournalledDisk.failEachKindOnce(++round, root.resolve("nothing"));
     }
 
     private void note(Path file, String text) {
