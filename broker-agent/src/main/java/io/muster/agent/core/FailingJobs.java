@@ -39,11 +39,16 @@ final class FailingJobs {
         return !streaks.isEmpty() && streaks.containsKey(ownership);
     }
 
+    boolean hasChanges() {
+        return !changes.isEmpty();
+    }
+
     /** Passes on each ownership whose job has failed or recovered, with the last failure or an empty string. */
     void takeChanges(BiConsumer<OwnershipHandle, String> action) {
         changes.keySet().stream()
                 .sorted(Comparator.comparing(ownership -> ownership.partition().toString())) // a seed must replay
-                .forEachOrdered(ownership -> action.accept(ownership, Objects.requireNonNull(changes.remove(ownership))));
+                .forEachOrdered(
+                        ownership -> action.accept(ownership, Objects.requireNonNull(changes.remove(ownership))));
     }
 
     int count() {
