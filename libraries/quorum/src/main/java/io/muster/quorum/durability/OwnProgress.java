@@ -188,7 +188,7 @@ public final class OwnProgress implements AutoCloseable {
                     break;
                 }
                 if (own.getTerm() != entry.getTerm()) {
-                    return writes(() -> willEndAt(log, log.getTermIndex(entry.getIndex() - 1)));
+                    return writes(() -> willEndAt(log, log.getTermIndex(entry.getIndex() - 1), append.getLeaderTerm()));
                 }
             }
         } catch (IllegalStateException e) {
@@ -198,7 +198,7 @@ public final class OwnProgress implements AutoCloseable {
     }
 
     /** Records a truncation of the log, and moves the mark back to the last entry that is kept, if any. */
-    void willEndAt(RaftLog log, @Nullable TermIndex last) throws IOException {
+    void willEndAt(RaftLog log, @Nullable TermIndex last, long leaderTerm) throws IOException {
         VoterPosition kept = positionOf(last);
         VoterPosition lastInMemory = positionOf(log.getLastEntryTermIndex());
         synchronized (mark) {
@@ -210,7 +210,8 @@ public final class OwnProgress implements AutoCloseable {
             TruncationRecord next = truncated.followedBy(end, marked.logEndsBefore(kept) ? marked : kept);
             next.write(storage);
             truncated = next;
-            mark.cutting(kept.lastTerm(), kept.lastIndex(), end.lastTerm() + 1);
+            // A repeated append may find the leader's own entries in the log already.
+            mark.cutting(kept.lastTerm(), kept.lastIndex(), Math.min(end.lastTerm() + 1, leaderTerm));
         }
     }
 

@@ -53,10 +53,11 @@ final class SnapshotOverlap {
     void beforeInstallation(Optional<LogEntryProto> configuration) {
         TermIndex last = requireNonNull(arriving);
         RaftLog log = division.getRaftLog();
+        long term = division.getInfo().getCurrentTerm();
         isInstalling = true;
-        own.write(() -> own.willEndAt(log, last)); // the log may end in a later term
+        own.write(() -> own.willEndAt(log, last, term)); // the log may end in a later term
         if (log.getTermIndex(last.getIndex()) != null) {
-            own.write(() -> own.willEndAt(log, log.getTermIndex(last.getIndex() - 1)));
+            own.write(() -> own.willEndAt(log, log.getTermIndex(last.getIndex() - 1), term));
             CompletableFuture<Long> truncation = log.truncate(last.getIndex());
             await(truncation::isDone);
             var unused = truncation.join();
