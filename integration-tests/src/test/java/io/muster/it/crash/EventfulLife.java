@@ -62,9 +62,9 @@ final class EventfulLife {
 
         begin("restart", anyVoter);
         quorum.stopAll();
-        quorum.goOn();
+        quorum.goOn(FragileQuorum.VOTERS);
         endFaults();
-        quorum.goOn();
+        quorum.goOn(FragileQuorum.VOTERS);
     }
 
     /** The leader stops with entries that no other voter has, and returns after so many changes. */

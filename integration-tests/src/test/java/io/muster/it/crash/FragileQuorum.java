@@ -360,7 +360,7 @@ public final class FragileQuorum implements AutoCloseable {
         }
     }
 
-    private long goOn(List<Integer> ids) {
+    long goOn(List<Integer> ids) {
         start(ids);
         long found = leader().image().nextOffset();
         append(AT_ONCE);
