@@ -12,16 +12,16 @@ import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
 
 /** The newest routes that a feed has brought, for everybody in this process who asks or watches. Thread-safe. */
 public final class RouteBoard implements FeedListener, RouteSource, AutoCloseable {
     private final Set<ListenerThread> watches = new LinkedHashSet<>();
     private volatile MetadataImage image = MetadataImage.EMPTY;
     private volatile boolean closed;
-    /** Opens at the next change. Waiting on a monitor instead would pin a virtual thread to its carrier. */
-    private volatile CountDownLatch nextChange = new CountDownLatch(1);
+    /** Waiting on a monitor would pin a virtual thread, and on a shared latch each timeout scans all other waiters. */
+    private final Set<Thread> waiting = ConcurrentHashMap.newKeySet();
 
     @Override
     public Routes routes() {
@@ -72,20 +72,26 @@ public final class RouteBoard implements FeedListener, RouteSource, AutoCloseabl
     @Override
     public boolean awaitOffset(long offset, Duration timeout) throws InterruptedException {
         long deadlineNs = Waits.deadlineNs(timeout);
-        for (CountDownLatch change = nextChange; image.nextOffset() <= offset; change = nextChange) {
-            long leftNs = deadlineNs - System.nanoTime();
-            if (closed || leftNs <= 0) {
-                return false;
+        waiting.add(Thread.currentThread());
+        try {
+            while (image.nextOffset() <= offset) {
+                long leftNs = deadlineNs - System.nanoTime();
+                if (closed || leftNs <= 0) {
+                    return false;
+                }
+                LockSupport.parkNanos(this, leftNs);
+                if (Thread.interrupted()) {
+                    throw new InterruptedException();
+                }
             }
-            var unused = change.await(leftNs, TimeUnit.NANOSECONDS);
+            return true;
+        } finally {
+            waiting.remove(Thread.currentThread());
         }
-        return true;
     }
 
     private void signal() {
-        CountDownLatch change = nextChange;
-        nextChange = new CountDownLatch(1);
-        change.countDown();
+        waiting.forEach(LockSupport::unpark);
     }
 
     @Override
