@@ -15,6 +15,7 @@ import io.muster.security.TransportSecurity;
 import io.muster.task.SharedThreads;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
@@ -25,6 +26,7 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The Ratis server of one voter, with Muster's guards in front of its listener and Muster's state machine behind its
@@ -40,6 +42,7 @@ final class VoterServer implements AutoCloseable {
     private final MembershipRules rules;
     private final OwnProgress own;
     private final QuorumGuard guard;
+    private volatile @Nullable UpdaterStop updaterStop;
 
     private VoterServer(
             RaftServer server,
@@ -117,6 +120,7 @@ final class VoterServer implements AutoCloseable {
     RaftServer.Division start() throws IOException {
         new PeerChannels(server.getServerRpc()).useAddressCache();
         RaftServer.Division division = server.getDivision(groupId);
+        updaterStop = new UpdaterStop(division);
         rules.attach(division, own);
         server.start();
         members.follow(division);
@@ -140,10 +144,17 @@ final class VoterServer implements AutoCloseable {
     public void close() {
         guard.closing();
         endRedialling.run();
+        var closed = new CountDownLatch(1);
+        UpdaterStop updater = updaterStop;
+        if (updater != null) {
+            updater.watchUntil(closed);
+        }
         try {
             server.close();
         } catch (IOException | RuntimeException e) {
             LOG.debug("The quorum did not close cleanly", e);
+        } finally {
+            closed.countDown();
         }
     }
 }

@@ -10,10 +10,14 @@ import io.muster.quorum.durability.StartChecks;
 import io.muster.quorum.engine.QuorumHarness.Node;
 import io.muster.quorum.files.RaftFiles;
 import io.muster.quorum.files.RatisLogReader;
+import io.muster.task.SharedThreads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.LongStream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.junit.jupiter.api.AfterEach;
@@ -65,6 +69,11 @@ class FailedWriteTest {
                 .toArray(LogEntryProto[]::new);
     }
 
+    /** A voter that fails to apply the entry does not reply if it notices the failure first. */
+    private void commitWithoutWaiting(LogEntryProto last) {
+        var unused = CompletableFuture.runAsync(() -> first.append(last, last.getIndex()), SharedThreads.BLOCKING);
+    }
+
     private Path current() {
         return StartChecks.current(quorum.node(1).storage);
     }
@@ -114,7 +123,7 @@ class FailedWriteTest {
 
         LogEntryProto smaller = first.configuration(2, 1, 2);
         first.append(entry(first, 1), 1, smaller);
-        first.append(smaller, 2);
+        commitWithoutWaiting(smaller);
         await().until(() -> !node.listener.failures.isEmpty());
         assertThat(StartChecks.votersOnDisk(node.storage)).hasSize(3);
 
@@ -124,6 +133,34 @@ class FailedWriteTest {
         Node restarted = quorum.start(1);
         first.append(smaller, 2);
         await().until(() -> StartChecks.votersOnDisk(restarted.storage).size() == 2);
+    }
+
+    /** A node closes its log as soon as it learns of the failure, which may be before Ratis does. */
+    @Test
+    void closeReturnsAlthoughApplyingAnEntryFailsMeanwhile() throws Exception {
+        Node node = quorum.start(1);
+        var unused = block(node.storage.bootstrappedMark());
+        var closing = new Thread(() -> quorum.stop(1));
+        closing.setDaemon(true);
+        var isJoined = new AtomicBoolean();
+        node.listener.afterFailure = () -> {
+            closing.start();
+            await().pollInSameThread().until(FailedWriteTest::waitsForAnUpdater);
+            isJoined.set(true);
+        };
+
+        first.append(null, -1, entries(first, 0, 1));
+        commitWithoutWaiting(entry(first, 1));
+
+        await().untilTrue(isJoined);
+        await().until(() -> !closing.isAlive());
+        assertThat(node.listener.failures).singleElement().asString().contains("committed entries");
+    }
+
+    private static boolean waitsForAnUpdater() {
+        return Thread.getAllStackTraces().values().stream()
+                .flatMap(Arrays::stream)
+                .anyMatch(frame -> frame.getMethodName().equals("stopAndJoin"));
     }
 
     /** Ratis's updater thread may be storing an applied configuration when the last chunk arrives. */

@@ -18,6 +18,9 @@ public final class HeardListener implements LogListener {
     /** Runs after each batch, and may block the log. */
     volatile Runnable afterBatch = () -> {};
 
+    /** Runs after a failure, on the thread that reports it. */
+    volatile Runnable afterFailure = () -> {};
+
     @Override
     public void onApplied(Applied applied, long term) {
         heard.add("applied " + applied.offset());
@@ -59,5 +62,6 @@ public final class HeardListener implements LogListener {
     @Override
     public void onFailure(String reason, Throwable cause) {
         failures.add(reason);
+        afterFailure.run();
     }
 }

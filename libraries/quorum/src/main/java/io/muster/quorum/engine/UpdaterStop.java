@@ -1,0 +1,49 @@
+package io.muster.quorum.engine;
+
+import static io.muster.quorum.wire.RatisReflection.call;
+import static io.muster.quorum.wire.RatisReflection.field;
+import static io.muster.quorum.wire.RatisReflection.method;
+import static io.muster.quorum.wire.RatisReflection.part;
+import static io.muster.quorum.wire.RatisReflection.read;
+import static io.muster.quorum.wire.RatisReflection.type;
+
+import io.muster.task.SharedThreads;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.util.MemoizedSupplier;
+
+/**
+ * Stops Ratis's updater thread if it fails while the division closes. Ratis 3.3.0 waits for that thread to apply all committed entries, but
+ * after a failure it neither applies an entry nor ends. Thread-safe.
+ */
+final class UpdaterStop {
+    private static final long CHECK_MS = 50;
+
+    private final Class<?> updaterType = type("StateMachineUpdater");
+    private final Field state = field(updaterType, "state");
+    private final Method stop = method(updaterType, "stop");
+    private final MemoizedSupplier<?> updater;
+
+    UpdaterStop(RaftServer.Division division) {
+        this.updater = (MemoizedSupplier<?>) part(part(division, "state"), "stateMachineUpdater");
+    }
+
+    /** Checks the updater in the background until {@code closed} is released. */
+    void watchUntil(CountDownLatch closed) {
+        SharedThreads.BLOCKING.execute(() -> {
+            try {
+                while (!closed.await(CHECK_MS, TimeUnit.MILLISECONDS)) {
+                    if (updater.isInitialized()
+                            && String.valueOf(read(state, updater.get())).equals("EXCEPTION")) {
+                        call(stop, updater.get());
+                    }
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        });
+    }
+}
