@@ -5,6 +5,7 @@ import io.muster.controller.placement.BrokerUse;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
+import io.muster.rpc.v1.BrokerVitals;
 import io.muster.rpc.v1.ControllerFailures;
 import io.muster.rpc.v1.FailedPartition;
 import io.muster.rpc.v1.PartitionStatus.Service;
@@ -13,18 +14,22 @@ import io.muster.rpc.v1.RolloutVerdict;
 import io.muster.rpc.v1.RolloutVerdict.Start;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
  * Tells a broker's rollout gate what only the controller knows: whether the cluster kept running during its restart, and how its failed
- * partitions fare in other processes. A partition counts as having worked unless one of them reported a failure. Thread-safe.
+ * partitions fare in other processes. A partition counts as having worked unless one of them reported a failure, or the previous process
+ * was of a release that reports none. Thread-safe.
  */
 public final class RolloutJudge {
     private final long termOffset;
     private final Map<Integer, BrokerReport> reports;
     /** The last report of each broker's previous process, if that ran in this term or on the last controller's node. */
     private final Map<Integer, RolloutReport> predecessors = new ConcurrentHashMap<>();
+    /** The brokers whose previous process had no gate. */
+    private final Set<Integer> upgraded = ConcurrentHashMap.newKeySet();
 
     /** @param reports a live view, by broker id */
     RolloutJudge(long termOffset, Map<Integer, BrokerReport> reports) {
@@ -34,6 +39,12 @@ public final class RolloutJudge {
 
     void replaced(int broker, BrokerReport predecessor) {
         predecessors.put(broker, predecessor.rollout());
+        BrokerVitals vitals = predecessor.vitals();
+        if (vitals != null && !vitals.hasRollout()) {
+            upgraded.add(broker);
+        } else {
+            upgraded.remove(broker);
+        }
     }
 
     /** The failures that the broker has last reported. */
@@ -52,6 +63,7 @@ public final class RolloutJudge {
 
     void forget(int broker) {
         predecessors.remove(broker);
+        upgraded.remove(broker);
     }
 
     RolloutVerdict judge(Observation observation, Broker broker) {
@@ -66,9 +78,10 @@ public final class RolloutJudge {
         // Long after its start, a process is excused by any other that fails too.
         long excusedUntil = evidence.getWasOpen() ? Long.MAX_VALUE : restartOffset;
         for (FailedPartition failure : evidence.getFailuresList()) {
-            boolean isNew = failure.getResourceId() >= restartOffset;
+            boolean lacksHistory = failure.getResourceId() >= restartOffset || upgraded.contains(broker.id());
             verdict.addFailures(locate(observation, broker.id(), failure)
-                    .setFailedBefore(failure.getSuspect() && (isNew || isExcused(broker.id(), failure, excusedUntil))));
+                    .setFailedBefore(
+                            failure.getSuspect() && (lacksHistory || isExcused(broker.id(), failure, excusedUntil))));
         }
         return verdict.build();
     }
