@@ -1,6 +1,7 @@
 package io.muster.it.crash;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertAll;
 
 import io.muster.it.crash.ReplayedDisk.Crash;
 import io.muster.it.crash.ReplayedDisk.Image;
@@ -38,6 +39,8 @@ class CrashImagesIT {
     /** Distinct images for each phase, kind of operation and kind of crash. */
     private static final int IMAGES_OF_A_KIND = Integer.getInteger("muster.crash.images", 2);
 
+    private static final int OPERATIONS_AFTER_ERROR = 2;
+
     private static final long SEED = Long.getLong("muster.crash.seed", 1);
 
     @TempDir
@@ -58,9 +61,20 @@ class CrashImagesIT {
         }
     }
 
+    private record Life(FragileProcess.Result run, List<Operation> operations) {
+        void assertCompleted() {
+            assertThat(run.exitCode())
+                    .as(() ->
+                            "its last line: " + run.printed().get(run.printed().size() - 1))
+                    .isZero();
+        }
+    }
+
     @Test
     void everyImageOpensAndASampleHasEveryAcknowledgedChange() throws Exception {
-        List<Operation> operations = live(false);
+        Life life = live(false);
+        life.assertCompleted();
+        List<Operation> operations = life.operations();
         List<Moment> moments = moments(operations);
         List<Moment> sample = sample(moments);
         System.out.println(operations.size() + " operations, " + moments.size() + " images, " + sample.size()
@@ -88,12 +102,18 @@ class CrashImagesIT {
     /** The program itself fails if a voter stays away, or if a leader lacks an acknowledged change. */
     @Test
     void eachKindOfOperationFailsOnceInEachPhase() throws Exception {
-        List<String> failed = live(true).stream()
+        Life life = live(true);
+        List<Moment> moments = momentsAfterErrors(life.operations());
+        List<String> failed = life.operations().stream()
                 .filter(operation -> operation.name().equals("fail"))
                 .map(Operation::kind)
                 .toList();
-        System.out.println(failed.size() + " failures of " + Set.copyOf(failed).size() + " kinds");
+        System.out.println(
+                failed.size() + " failures of " + Set.copyOf(failed).size() + " kinds, " + moments.size() + " images");
 
+        assertAll(
+                life::assertCompleted, () -> assertThat(failuresToOpen(moments)).isEmpty());
+        assertThat(moments).extracting(Moment::phase).contains("founding", "writes", "truncation", "snapshot");
         assertThat(failed)
                 .contains(
                         "write raft-meta.tmp",
@@ -105,15 +125,38 @@ class CrashImagesIT {
                         "rename in-progress");
     }
 
-    private List<Operation> live(boolean withFaults) throws Exception {
+    private Life live(boolean withFaults) throws Exception {
         Path files = dir.toRealPath().resolve("life");
         var disk = new JournalledDisk(dir, files);
         FragileProcess.Result run =
                 FragileProcess.run(EventfulLife.class, files, ports, disk.environment(withFaults), LIMIT_SECONDS);
-        assertThat(run.exitCode())
-                .as(() -> "its last line: " + run.printed().get(run.printed().size() - 1))
-                .isZero();
-        return disk.operations();
+        return new Life(run, disk.operations());
+    }
+
+    /** A voter that keeps running may overwrite the damage of an error, so it is killed after each further change to the failed file. */
+    private static List<Moment> momentsAfterErrors(List<Operation> operations) {
+        var disk = new ReplayedDisk();
+        List<Moment> moments = new ArrayList<>();
+        Set<Image> seen = new HashSet<>();
+        Map<Path, Integer> remaining = new HashMap<>();
+        String phase = "";
+        for (Operation operation : operations) {
+            Path top = operation.path().getName(0);
+            if (operation.name().equals("fail")) {
+                remaining.put(operation.path(), OPERATIONS_AFTER_ERROR);
+                continue;
+            }
+            disk.apply(operation);
+            if (top.equals(EventfulLife.PHASE)) {
+                phase = new String(operation.data(), StandardCharsets.ISO_8859_1);
+            } else if (remaining.merge(operation.path(), -1, Integer::sum) >= 0) {
+                Image image = disk.after(operation, Crash.KILL).orElseThrow();
+                if (seen.add(image.below(top))) {
+                    moments.add(new Moment(phase, Crash.KILL, operation.kind(), top, image, 0));
+                }
+            }
+        }
+        return moments;
     }
 
     private List<Moment> moments(List<Operation> operations) throws IOException {

@@ -15,6 +15,8 @@ final class EventfulLife {
     static final Path PHASE = Path.of("phase");
     static final Path ACKNOWLEDGED = Path.of("acknowledged");
 
+    private static final int ELECTIONS = 3;
+
     private final Path root;
     private final FragileQuorum quorum;
     private int round;
@@ -41,6 +43,7 @@ final class EventfulLife {
         begin("founding", anyVoter);
         quorum.start(FragileQuorum.VOTERS);
         quorum.append(1);
+        electRepeatedly();
         begin("writes", anyVoter);
         quorum.append(130);
         quorum.awaitTheSame();
@@ -65,6 +68,15 @@ final class EventfulLife {
         quorum.goOn(FragileQuorum.VOTERS);
         endFaults();
         quorum.goOn(FragileQuorum.VOTERS);
+    }
+
+    /** A write of the term ends at its first error, so each of its operations needs an election of its own to fail in. */
+    private void electRepeatedly() throws Exception {
+        begin("new terms", quorum.termFile(1));
+        for (int i = 0; i < ELECTIONS; i++) {
+            quorum.goOn(FragileQuorum.VOTERS);
+        }
+        quorum.start(FragileQuorum.VOTERS);
     }
 
     /** The leader stops with entries that no other voter has, and returns after so many changes. */

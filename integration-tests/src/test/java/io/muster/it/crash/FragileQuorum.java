@@ -135,6 +135,11 @@ public final class FragileQuorum implements AutoCloseable {
         return root.resolve("node-" + id);
     }
 
+    /** The temporary file through which the term and vote are written. */
+    Path termFile(int id) {
+        return directory(id).resolve(Path.of("raft", CLUSTER, "current", "raft-meta.tmp"));
+    }
+
     private HostPort endpoint(int id) {
         return new HostPort("127.0.0.1", ports[id - 1]);
     }

@@ -3,7 +3,8 @@
  *
  * JOURNAL_FAULTS, if set, names a file that the process may replace at any time. It holds a round number and a path prefix. In each round,
  * each kind of operation below that prefix fails once, and is recorded as "fail" with the operation in place of the second path. A kind is an
- * operation and a file name without its numbers and ids. */
+ * operation and a file name without its numbers and ids. A disk stays full for a while, so a failed write also fails if its thread repeats it
+ * at once, as a buffered stream does when it is closed. */
 #define _GNU_SOURCE
 #include <errno.h>
 #include <fcntl.h>
@@ -19,6 +20,7 @@
 
 #define KINDS_MAX 4096
 #define KIND_BYTES 128
+#define REPEATS_MAX 2
 
 struct operation {
   const char *name, *path, *second;
@@ -64,12 +66,23 @@ static int fails_now(const struct operation *op) {
   return 1;
 }
 
+static int fails_again_or_now(const struct operation *op) {
+  static __thread char full[PATH_MAX];
+  static __thread int repeats;
+  int writes = !strcmp(op->name, "write");
+  if (writes && repeats > 0 && !strcmp(full, op->path)) return repeats--;
+  int fails = fails_now(op);
+  repeats = fails && writes ? REPEATS_MAX : 0;
+  snprintf(full, sizeof full, "%s", op->path);
+  return fails;
+}
+
 static long perform(struct operation op, long call, long a, long b, long c, long d) {
   if (!starts_with(op.path, getenv("JOURNAL_PATH"))) return syscall(call, a, b, c, d, 0L);
   pthread_mutex_lock(&in_order);
   long result = -1;
   int error = op.error;
-  if (fails_now(&op)) {
+  if (fails_again_or_now(&op)) {
     append(&(struct operation){"fail", op.path, op.name}, 0);
   } else {
     result = syscall(call, a, b, c, d, 0L);
