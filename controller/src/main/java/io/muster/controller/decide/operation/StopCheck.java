@@ -40,6 +40,9 @@ public final class StopCheck {
     private final BrokerIndex brokers;
     private final Evidence evidence;
     private final Set<Integer> stopping;
+    /** The brokers with an application that do not stop. */
+    private final List<Broker> remaining;
+
     private final boolean waitsForMoves;
     private final List<String> reasons = new ArrayList<>();
     private int count;
@@ -70,6 +73,9 @@ public final class StopCheck {
         this.evidence = context.evidence();
         this.brokers = context.brokers(image);
         this.stopping = new TreeSet<>(nodes);
+        this.remaining = image.brokerStream()
+                .filter(broker -> !stopping.contains(broker.id()) && broker.hasApplication())
+                .toList();
         this.waitsForMoves = waitsForMoves;
         voters.objectionToLosing(nodes).ifPresent(this::object);
         Set<Integer> slots = new HashSet<>();
@@ -164,12 +170,10 @@ public final class StopCheck {
         if (hostAmong(brokers.fullDestinations(state), state).isPresent()) {
             return " within its replica limit";
         }
-        List<Broker> others = image.brokerStream()
-                .filter(broker -> !stopping.contains(broker.id()) && broker.hasApplication())
-                .toList();
         String resource = state.resource().name();
-        return !others.isEmpty()
-                        && others.stream().allMatch(broker -> broker.workload().excludes(resource))
+        return !remaining.isEmpty()
+                        && remaining.stream()
+                                .allMatch(broker -> broker.workload().excludes(resource))
                 ? "; if a release has removed its workload for good, run 'muster resources delete " + resource + "'"
                 : "";
     }
