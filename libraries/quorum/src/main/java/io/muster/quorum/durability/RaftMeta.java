@@ -3,6 +3,7 @@ package io.muster.quorum.durability;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.metadata.storage.DurableFiles;
+import io.muster.quorum.files.RaftFiles;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
@@ -35,10 +36,8 @@ public record RaftMeta(long term, String votedFor) {
         DurableFiles.write(current.resolve(FILE), text.getBytes(StandardCharsets.ISO_8859_1));
     }
 
-    /** True for the file that a failed write by Ratis leaves. */
     static boolean isEmpty(Path current) throws IOException {
-        Path file = current.resolve(FILE);
-        return Files.exists(file) && Files.size(file) == 0;
+        return RaftFiles.isEmptied(current.resolve(FILE));
     }
 
     /**

@@ -2,6 +2,7 @@ package io.muster.quorum.durability;
 
 import io.muster.metadata.storage.DurableFiles;
 import io.muster.metadata.storage.StorageDirectory;
+import io.muster.quorum.files.RaftFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,7 +40,7 @@ final class StoredConfiguration {
     /** The file that holds the voters: the copy, which may not exist, if a failed write has emptied the original. */
     static Path readable(StorageDirectory storage) throws IOException {
         Path file = fileOf(storage);
-        if (!isEmpty(file)) {
+        if (!RaftFiles.isEmptied(file)) {
             return file;
         }
         CommittedMark.Content mark = CommittedMark.read(storage.committedMark());
@@ -80,7 +81,7 @@ final class StoredConfiguration {
     private void revertWithoutSpace(IOException cause) {
         Path link = file.resolveSibling(COPY + ".link");
         try {
-            if (isEmpty(file) && Files.exists(copy)) {
+            if (RaftFiles.isEmptied(file) && Files.exists(copy)) {
                 Files.deleteIfExists(link);
                 DurableFiles.publish(Files.createLink(link, copy), file);
             }
@@ -113,9 +114,5 @@ final class StoredConfiguration {
         } catch (InvalidProtocolBufferException damaged) {
             return LogEntryProto.getDefaultInstance();
         }
-    }
-
-    private static boolean isEmpty(Path file) throws IOException {
-        return Files.exists(file) && Files.size(file) == 0;
     }
 }

@@ -86,6 +86,11 @@ public final class RaftFiles {
                 && segments(raftDirectory).stream().allMatch(segment -> LogSegmentReader.isEmpty(segment.file()));
     }
 
+    /** True for the file that a failed write by Ratis leaves. */
+    public static boolean isEmptied(Path file) throws IOException {
+        return Files.exists(file) && Files.size(file) == 0;
+    }
+
     /** True if entries before the first segment are in no snapshot. */
     public static boolean lacksStart(Path raftDirectory) {
         List<Segment> segments = segments(raftDirectory);
