@@ -10,6 +10,7 @@ import io.muster.client.Credentials;
 import io.muster.client.MusterAdmin;
 import io.muster.client.ResourceSpec;
 import io.muster.rpc.v1.ChangeVotersRequest;
+import io.muster.rpc.v1.DescribeQuorumRequest;
 import io.muster.rpc.v1.SetRevocationRequest;
 import io.muster.security.Identity;
 import io.muster.security.Peer;
@@ -133,16 +134,46 @@ class SharedCertificateTest {
                                 ChangeVotersRequest.newBuilder().setAdd(4).build())))
                         .hasMessageContaining("controller.quorum.auto.join.enable");
                 assertThatThrownBy(() -> revoke(operator, "node/all")).hasMessageContaining("identity of all nodes");
-                revoke(operator, "viewer/page");
+                assertThat(revoke(operator, "viewer/page")).isEqualTo("All certificates of viewer/page are revoked");
+                assertThat(revoke(operator, "node/7")).contains("keeps its access");
             }
         }
     }
 
-    private static void revoke(MusterAdmin admin, String subject) {
-        Answers.await(admin.setRevocation(SetRevocationRequest.newBuilder()
-                .setSubject(subject)
-                .setRevoked(true)
-                .build()));
+    @Test
+    @Tag("tls")
+    void clientsNeedTheKeyAndCheckTheHost() throws Exception {
+        Principal holder = new Principal(TestCertificates.DOMAIN, Principal.Kind.NODE, "orders");
+        SecurityFiles byAddress =
+                certificates.authority().issue(holder, List.of("127.0.0.1"), VALID, dir.resolve("node"));
+        SecurityFiles anna = certificates.issue(Principal.Kind.OPERATOR, "anna", VALID);
+        try (TestCluster cluster =
+                TestCluster.of(1).set("security.mode", "required").set(KEY, URI)) {
+            CertificateFiles.configLines(byAddress).forEach(cluster::set);
+            cluster.joinAll(id -> new Idle());
+            String byName = cluster.bootstrap().replace("127.0.0.1", "localhost");
+
+            read(cluster.bootstrap(), config(anna, URI));
+            assertThatThrownBy(() -> read(cluster.bootstrap(), config(anna, "")))
+                    .hasMessageContaining(KEY);
+            assertThatThrownBy(() -> read(byName, config(anna, URI)))
+                    .hasMessageContainingAll("TLS failed", "localhost");
+        }
+    }
+
+    private static void read(String bootstrap, Path config) {
+        try (Credentials credentials = Credentials.read(config);
+                MusterAdmin admin = MusterAdmin.connect(bootstrap, MusterAdmin.DEFAULT_TIMEOUT, credentials)) {
+            Answers.await(admin.describeQuorum(DescribeQuorumRequest.getDefaultInstance()));
+        }
+    }
+
+    private static String revoke(MusterAdmin admin, String subject) {
+        return Answers.await(admin.setRevocation(SetRevocationRequest.newBuilder()
+                        .setSubject(subject)
+                        .setRevoked(true)
+                        .build()))
+                .getMessage();
     }
 
     private static final class Idle implements Workload {

@@ -24,10 +24,17 @@ import java.util.Set;
  *
  * @param request which, and why
  * @param voters the voters when the request arrived
+ * @param nodesShareCertificate whether the controller has {@code security.shared.identity}
  */
-public record SetRevocation(SetRevocationRequest request, Voters voters) implements AdminCommand<ChangeReply> {
+public record SetRevocation(SetRevocationRequest request, Voters voters, boolean nodesShareCertificate)
+        implements AdminCommand<ChangeReply> {
     /** Every node keeps them all, and compares each new connection with them. */
     static final int REVOCATIONS_MAX = 1_000;
+
+    /** For a cluster whose nodes have their own certificates. */
+    public SetRevocation(SetRevocationRequest request, Voters voters) {
+        this(request, voters, false);
+    }
 
     /** The voters that are locked out after this request; empty unless it revokes all certificates of one. */
     public static List<Integer> nodesTakenAway(SetRevocationRequest request, MetadataImage image, Set<Integer> voters) {
@@ -87,8 +94,14 @@ public record SetRevocation(SetRevocationRequest request, Voters voters) impleme
                         .setRevoked(request.getRevoked())
                         .setReason(reason))
                 .build();
+        String limit = nodesShareCertificate && subject.startsWith("node/")
+                ? ", but a node with the shared certificate (security.shared.identity) keeps its access"
+                : "";
         return OperatorDecision.of(
-                what + verb + (request.getRevoked() ? "revoked" : "no longer revoked") + Sentences.because(reason),
+                what
+                        + verb
+                        + (request.getRevoked() ? "revoked" + limit : "no longer revoked")
+                        + Sentences.because(reason),
                 List.of(record));
     }
 

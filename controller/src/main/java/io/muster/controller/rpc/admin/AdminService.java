@@ -2,6 +2,7 @@ package io.muster.controller.rpc.admin;
 
 import io.grpc.stub.StreamObserver;
 import io.muster.config.SecurityKeys;
+import io.muster.config.SharedIdentity;
 import io.muster.controller.decide.balance.PauseBalance;
 import io.muster.controller.decide.cluster.FinalizeLevel;
 import io.muster.controller.decide.cluster.LiftHold;
@@ -87,6 +88,7 @@ import io.muster.rpc.v1.SetRevocationRequest;
 import io.muster.rpc.v1.SetSettingsRequest;
 import io.muster.rpc.v1.StartOperationRequest;
 import io.muster.rpc.v1.TransferControllerRequest;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -279,15 +281,13 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
     @Override
     public void setRevocation(SetRevocationRequest request, StreamObserver<ChangeReply> reply) {
         reads.withImage(false, reply, image -> {
-            controller
-                    .settings()
-                    .node()
-                    .find(SecurityKeys.SHARED_IDENTITY)
-                    .ifPresent(shared -> SetRevocation.checkSpares(request, shared));
+            Optional<SharedIdentity> shared = controller.settings().node().find(SecurityKeys.SHARED_IDENTITY);
+            shared.ifPresent(identity -> SetRevocation.checkSpares(request, identity));
             reads.withVoters(
                     SetRevocation.nodesTakenAway(request, image, reads.voters()),
                     reply,
-                    now -> changes.change(new SetRevocation(request, now), request.getOptions(), reply));
+                    now -> changes.change(
+                            new SetRevocation(request, now, shared.isPresent()), request.getOptions(), reply));
         });
     }
 
