@@ -23,7 +23,6 @@ metadata:
   name: muster-broker
 spec:
   replicas: 2
-  minReadySeconds: 30 # a broken version is ready until it has failed twice; see docs/kubernetes.md
   strategy:
     rollingUpdate: {maxUnavailable: 0} # a new pod is ready before an old one leaves
   selector:
@@ -33,7 +32,7 @@ spec:
       labels: {app: muster-broker}
     spec:
       enableServiceLinks: false # they would set variables that begin with MUSTER_
-      terminationGracePeriodSeconds: 150 # twice shutdown.timeout.ms, plus 30 s; see docs/kubernetes.md
+      terminationGracePeriodSeconds: 155 # preStop, twice shutdown.timeout.ms, and 30 s; see docs/kubernetes.md
       securityContext: {runAsNonRoot: true, runAsUser: 10001, fsGroup: 10001, seccompProfile: {type: RuntimeDefault}}
       containers:
         - name: muster
@@ -65,10 +64,13 @@ spec:
           securityContext:
             allowPrivilegeEscalation: false
             capabilities: {drop: [ALL]}
-          readinessProbe:
-            httpGet: {path: /readyz, port: 9091}
+          readinessProbe: # includes the rollout gate
+            httpGet: {path: /rolloutz, port: 9091}
             periodSeconds: 3
             timeoutSeconds: 3
+          lifecycle:
+            preStop: # until Services have stopped sending requests to this pod
+              sleep: {seconds: 5}
           volumeMounts:
             - {name: data, mountPath: /var/lib/muster}
             - {name: config, mountPath: /etc/muster}

@@ -1,12 +1,12 @@
-# Three nodes, for Kubernetes 1.31 or newer. docs/kubernetes.md says what to do first, and why it is built like this.
+# Plain Muster nodes, for Kubernetes 1.31 or newer; see docs/kubernetes.md. For an application, start from examples/spring-boot/kubernetes.
 apiVersion: v1
 kind: ConfigMap
 metadata:
   name: muster
 data:
+  # Pods 1 to 3 are voters and brokers, and further pods are brokers only. Do not set process.roles.
   node.properties: |
     cluster.name=${CLUSTER_ID:${CLUSTER_NAME}}
-    process.roles=controller,broker
     log.dir=/var/lib/muster/data
     listener=0.0.0.0:9090
     advertised.listener=muster-${node.id}.muster.${POD_NAMESPACE}.svc:9090
@@ -45,9 +45,8 @@ metadata:
   name: muster
 spec:
   serviceName: muster
-  replicas: 3
+  replicas: 3 # never fewer
   ordinals: {start: 1}
-  minReadySeconds: 30 # a broken version is ready until it has failed twice; see docs/kubernetes.md
   podManagementPolicy: Parallel # the first pod cannot become ready alone
   selector:
     matchLabels: {app: muster}
@@ -104,8 +103,8 @@ spec:
           livenessProbe:
             httpGet: {path: /livez, port: 9091}
             timeoutSeconds: 3
-          readinessProbe:
-            httpGet: {path: /readyz, port: 9091}
+          readinessProbe: # includes the rollout gate, so a broken version stops at the first pod
+            httpGet: {path: /rolloutz, port: 9091}
             periodSeconds: 3
             timeoutSeconds: 3
           lifecycle:
@@ -115,6 +114,7 @@ spec:
                   - bash
                   - -c
                   - |
+                    sleep 5 # until Services have stopped sending requests to this pod
                     until (exec 3<>"/dev/tcp/$POD_IP/9091" && printf 'GET /can-stop HTTP/1.0\r\n\r\n' >&3 && timeout 3 grep -q '200 OK' <&3); do
                       ((SECONDS < 45)) || exit 1
                       sleep 1

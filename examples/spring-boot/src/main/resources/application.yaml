@@ -3,12 +3,7 @@ shop:
   dir: target/run
   replicas: 1
 
-muster:
-  cluster.name: shop
-  node.id: 1
-  controller.quorum.voters: 1@127.0.0.1:7011
-  log.dir: ${shop.dir}/${muster.node.id}
-  broker.endpoints.http: ${server.address}:${server.port}
+muster.broker.endpoints.http: ${server.address}:${server.port}
 
 server:
   address: 127.0.0.1
@@ -26,6 +21,21 @@ spring:
   # With the default of 30 s, a database outage would take all request threads, and the probes would time out.
   datasource.hikari.connection-timeout: 1000
   sql.init.mode: always
+
+---
+spring.config.activate.on-profile: "!kubernetes"
+muster:
+  cluster.name: shop
+  node.id: 1
+  controller.quorum.voters: 1@127.0.0.1:7011
+  log.dir: ${shop.dir}/${muster.node.id}
+
+---
+# For kubernetes/shop.yaml. The node's settings are in a file, which Muster's command line can read too.
+spring.config.activate.on-profile: kubernetes
+shop.replicas: 2
+muster.config: /etc/muster/node.properties
+management.endpoint.health.group.readiness.include: readinessState, musterRollout
 
 ---
 # With --spring.profiles.active=postgres and your own spring.datasource.url. Load schema.sql first.

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.TestInfo;
 
 /** Three nodes on PostgreSQL under steady requests. The tests share them, and each leaves them healthy. */
 class ShopIT {
-    /** As {@code minReadySeconds} in Muster's manifests. */
+    /** A {@code minReadySeconds} for rollouts that wait only for {@code musterReadiness}. */
     private static final Duration MIN_READY = Duration.ofSeconds(30);
 
     private static Postgres database;
