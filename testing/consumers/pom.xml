@@ -19,6 +19,7 @@
     <consumers.phase>none</consumers.phase>
     <examples.phase>none</examples.phase>
     <service.phase>none</service.phase>
+    <service.goal>verify</service.goal>
     <service.tags>deploy</service.tags>
     <!-- no class path is made of these dependencies -->
     <enforcer.skip>true</enforcer.skip>
@@ -134,7 +135,7 @@
               <cloneProjectsTo>${project.build.directory}/service</cloneProjectsTo>
               <reportsDirectory>${project.build.directory}/service-reports</reportsDirectory>
               <goals>
-                <goal>verify</goal>
+                <goal>${service.goal}</goal>
               </goals>
               <profiles>
                 <profile>postgres</profile>

@@ -1,0 +1,73 @@
+package io.muster.it.kubernetes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.Gson;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Stands in for a container image. Its base is the host's {@code /usr} and JDK. A class archive halves the time of each start.
+ *
+ * @param content the host's directory with the program
+ * @param location where the image has it, and the working directory
+ */
+record Image(Path content, Path location, List<String> entrypoint, Map<String, String> environment) {
+    static final Path JAVA_HOME = Path.of(System.getProperty("java.home"));
+    static final Path DISTRIBUTION =
+            Path.of(System.getProperty("muster.dist")).toAbsolutePath().normalize();
+
+    /** {@code .ci/full} builds it from the example. */
+    private static final Path SHOP_JAR = Path.of("../testing/consumers/target/service/spring-boot/target/shop.jar")
+            .toAbsolutePath();
+
+    private static final Path SHOP = Path.of("target", "shop-image").toAbsolutePath();
+    private static final String SMALL_JVM = "-XX:+UseSerialGC -XX:TieredStopAtLevel=1";
+
+    /** Prepares the contents of all images, unless they are up to date. The example's class archive comes from one start on H2. */
+    static void build() {
+        assertThat(SHOP_JAR)
+                .as("run '.ci/full kubernetes' to build the example")
+                .exists();
+        Shell.run("""
+                jar=$1 image=$2 distribution=$3
+                export PATH=$4/bin:$PATH JDK_JAVA_OPTIONS=$5
+                MUSTER_CDS=now "$distribution/bin/muster" --version
+                [[ $jar -nt $image/classes.jsa ]] || exit 0
+                rm -rf "$image"
+                java -Djarmode=tools -jar "$jar" extract --destination "$image"
+                cd "$image"
+                java -XX:ArchiveClassesAtExit=classes.jsa -jar shop.jar --shop.dir=training &
+                until curl -fs -X PUT 127.0.0.1:8080/customers/ada/orders/1; do kill -0 $!; sleep 0.5; done
+                kill $!
+                wait
+                """, SHOP_JAR, SHOP, DISTRIBUTION, JAVA_HOME, SMALL_JVM);
+    }
+
+    static Image named(String name) {
+        Map<String, String> environment = new HashMap<>();
+        environment.put("PATH", DISTRIBUTION + "/bin:" + JAVA_HOME + "/bin:/usr/bin:/bin");
+        if (name.equals("muster")) {
+            environment.put("MUSTER_OPTS", "-XX:TieredStopAtLevel=1");
+            // The launcher's class archive is valid only at the path where it was made.
+            return new Image(DISTRIBUTION, DISTRIBUTION, entrypoint(DISTRIBUTION), environment);
+        }
+        assertThat(name).isIn("shop:1", "shop:2", "shop:broken");
+        environment.put("JDK_JAVA_OPTIONS", SMALL_JVM + " -XX:SharedArchiveFile=classes.jsa");
+        if (name.equals("shop:broken")) {
+            environment.put("SPRING_DATASOURCE_HIKARI_SCHEMA", "renamed"); // it starts, but each lead throws
+        }
+        return new Image(SHOP, Path.of("/app"), entrypoint(Manual.EXAMPLE), environment);
+    }
+
+    private static List<String> entrypoint(Path buildContext) {
+        return TextFiles.read(buildContext.resolve("Dockerfile"))
+                .lines()
+                .filter(line -> line.startsWith("ENTRYPOINT "))
+                .map(line -> List.of(new Gson().fromJson(line.substring(line.indexOf('[')), String[].class)))
+                .findFirst()
+                .orElseThrow();
+    }
+}
