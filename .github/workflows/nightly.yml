@@ -37,7 +37,7 @@ jobs:
         with:
           distribution: temurin
           java-version: 17
-      - if: matrix.suite == 'kubernetes'
+      - if: startsWith(matrix.suite, 'kube')
         uses: mamba-org/setup-micromamba@v2
       - name: Run the suite as root, for network namespaces and mounts
         run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" .ci/full "$SUITE"

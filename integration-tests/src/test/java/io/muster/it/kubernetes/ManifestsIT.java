@@ -11,55 +11,62 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 
 /** Each test can run alone. Consecutive tests of one release share a cluster, which saves its start. */
-@Tag("kubernetes")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ManifestsIT {
     private @Nullable Lab lab;
 
     @Test
+    @Tag("kubernetes")
     @Order(1)
     void scalingToFiveAndBackFailsNoRequest() throws Exception {
         play(Release.V1_34, Scene.SCALE);
     }
 
     @Test
+    @Tag("kubernetes")
     @Order(2)
     void rolloutFailsNoRequest() throws Exception {
         play(Release.V1_34, Scene.ROLLOUT);
     }
 
     @Test
+    @Tag("kubernetes")
     @Order(3)
     void brokenImageStopsAtOnePod() throws Exception {
         play(Release.V1_34, Scene.BROKEN_IMAGE);
     }
 
     @Test
+    @Tag("kube-ops")
     @Order(4)
     void checkBeforeADeployFailsWhileAPodIsPending() throws Exception {
         play(Release.V1_34, Scene.PENDING_POD);
     }
 
     @Test
+    @Tag("kube-ops")
     @Order(5)
     void drainEmptiesThePodsBeforeTheyStop() throws Exception {
         play(Release.V1_34, Scene.DRAIN);
     }
 
     @Test
+    @Tag("kube-ops")
     @Order(6)
     void lostMajorityIsRecovered() throws Exception {
         play(Release.V1_34, Scene.LOST_MAJORITY);
     }
 
     @Test
+    @Tag("kubernetes")
     @Order(7)
     void olderReleaseStopsABrokenImageToo() throws Exception {
         play(Release.V1_33, Scene.BROKEN_IMAGE);
     }
 
     @Test
+    @Tag("kube-ops")
     @Order(8)
     void plainNodesScale() throws Exception {
         play(Release.V1_33, Scene.PLAIN_NODES);
