@@ -6,6 +6,7 @@ import io.muster.cli.command.Signals;
 import io.muster.cli.output.ExitCodes;
 import io.muster.cli.output.Json;
 import io.muster.cli.output.OutputOption;
+import io.muster.testkit.invariant.FailureClass;
 import io.muster.testkit.sim.run.PairCoverage;
 import io.muster.testkit.sim.run.Simulate;
 import io.muster.testkit.sim.run.SimulationFailed;
@@ -154,8 +155,13 @@ public final class SimulateCommand implements Callable<Integer> {
             JsonObject failure = new JsonObject();
             failure.addProperty("seed", failed.seed());
             failure.addProperty("what", failed.what());
+            failure.addProperty("class", failed.failureClass().label());
             failure.addProperty("replay", failed.replayCommand());
             failures.add(failure);
+        }
+        JsonObject byClass = new JsonObject();
+        for (FailureClass failureClass : FailureClass.values()) {
+            byClass.addProperty(failureClass.label(), summary.failureCount(failureClass));
         }
         JsonObject json = new JsonObject();
         json.addProperty("seeds", summary.seeds());
@@ -167,6 +173,7 @@ public final class SimulateCommand implements Callable<Integer> {
         json.add("faults", faults);
         json.add("data", data);
         json.add("failures", failures);
+        json.add("failuresByClass", byClass);
         json.add("pairs", toJson(summary.pairs()));
         return json;
     }

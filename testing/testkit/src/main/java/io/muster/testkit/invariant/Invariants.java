@@ -245,9 +245,14 @@ public final class Invariants {
 
     /** As {@link #judge(int, boolean, String)}, for frequent checks. */
     public void judge(int number, boolean holds, Supplier<String> otherwise) {
+        judge(number, FailureClass.ofInvariant(number), holds, otherwise);
+    }
+
+    /** For an invariant whose violations differ in how serious they are. */
+    public void judge(int number, FailureClass failureClass, boolean holds, Supplier<String> otherwise) {
         tally.checked(number);
         if (!holds) {
-            throw tally.broken(number, otherwise.get());
+            throw tally.keep(new InvariantBroken(number, failureClass, otherwise.get()));
         }
     }
 

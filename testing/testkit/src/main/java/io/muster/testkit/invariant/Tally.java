@@ -18,9 +18,12 @@ final class Tally {
         checks[number]++;
     }
 
-    /** Keeps the first violation, because the caller may swallow exceptions. */
     InvariantBroken broken(int number, String what) {
-        InvariantBroken broken = new InvariantBroken(number, what);
+        return keep(new InvariantBroken(number, what));
+    }
+
+    /** Keeps the first violation, because the caller may swallow exceptions. */
+    InvariantBroken keep(InvariantBroken broken) {
         if (first == null) {
             first = broken;
         }

@@ -10,6 +10,7 @@ import io.muster.log.v1.OwnershipMode;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.ImageDelta;
 import io.muster.metadata.image.PartitionState;
+import io.muster.testkit.invariant.FailureClass;
 import io.muster.testkit.sim.node.SimBroker;
 import io.muster.testkit.sim.node.SimCluster;
 import io.muster.testkit.sim.work.CallJournal;
@@ -134,6 +135,7 @@ final class HarmOracle {
                 : stopEndNs > 0 ? stopEndNs : revokeNs + actionLimitNs(granted);
         boolean overlaps = revokedNs.containsKey(granted.slot()) && isActing(granted, subject);
         require(
+                FailureClass.SAFETY,
                 !overlaps || nowNs >= boundNs - MARGIN_NS,
                 "a guarded action on broker " + subject + " overlaps its successor",
                 granted);
@@ -159,9 +161,14 @@ final class HarmOracle {
     }
 
     private void require(boolean holds, String harm, PartitionState state) {
+        require(FailureClass.OTHER, holds, harm, state);
+    }
+
+    private void require(FailureClass failureClass, boolean holds, String harm, PartitionState state) {
         cluster.invariants()
                 .judge(
                         26,
+                        failureClass,
                         holds,
                         () -> harm + ": " + state + ", by "
                                 + cluster.invariants().lastCause());

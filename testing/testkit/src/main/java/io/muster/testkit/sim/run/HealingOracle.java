@@ -6,6 +6,7 @@ import io.muster.agent.core.CallbackKind;
 import io.muster.log.v1.FailurePolicy;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.resource.Resource;
+import io.muster.testkit.invariant.FailureClass;
 import io.muster.testkit.sim.node.SimCluster;
 import io.muster.testkit.sim.node.SimNode;
 import java.util.HashMap;
@@ -82,6 +83,7 @@ final class HealingOracle {
                             incident.unservedSeconds + timeoutSeconds(state.resource(), incident.hungCall()))
                     .sum();
             require(
+                    FailureClass.OUTAGE,
                     unservedSeconds.merge(state.slot(), 1, Integer::sum) <= bound,
                     () -> "not served for " + bound + " s, although a healthy broker could serve it: " + state);
             return false;
@@ -123,6 +125,10 @@ final class HealingOracle {
     }
 
     private void require(boolean holds, Supplier<String> otherwise) {
-        cluster.invariants().judge(23, holds, () -> otherwise.get() + "; after " + incidents);
+        require(FailureClass.OTHER, holds, otherwise);
+    }
+
+    private void require(FailureClass failureClass, boolean holds, Supplier<String> otherwise) {
+        cluster.invariants().judge(23, failureClass, holds, () -> otherwise.get() + "; after " + incidents);
     }
 }

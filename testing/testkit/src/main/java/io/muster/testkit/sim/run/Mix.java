@@ -80,7 +80,7 @@ record Mix(
         return commands.stream().anyMatch(group -> group.contains(command));
     }
 
-    static Mix draw(long seed) {
+    static Mix draw(long seed, Set<FaultKind> required) {
         SplittableRandom random = new SplittableRandom(seed).split();
         Set<SimFeature> features = subset(
                 EnumSet.complementOf(
@@ -89,6 +89,7 @@ record Mix(
                 random);
         features.removeAll(INCIDENTAL);
         Set<FaultKind> faults = subset(EnumSet.allOf(FaultKind.class), random.nextDouble(0.1, 0.9), random);
+        faults.addAll(required);
         Set<OperatorCommand> commands = subset(EnumSet.allOf(OperatorCommand.class), random.nextDouble(0.2, 1), random);
         if (features.contains(SimFeature.AUTOMATIC_IDS)) {
             commands.add(OperatorCommand.ADD_BROKER);

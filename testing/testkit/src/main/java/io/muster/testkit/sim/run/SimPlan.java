@@ -1,6 +1,8 @@
 package io.muster.testkit.sim.run;
 
+import io.muster.testkit.sim.nemesis.FaultKind;
 import io.muster.testkit.sim.node.ClusterShape;
+import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
@@ -19,7 +21,12 @@ record SimPlan(ClusterShape shape, Mix mix, long faultEveryMs, long requestEvery
 
     /** With the seed's own mix. Faults and requests are more frequent, so that rare ones meet. */
     static SimPlan of(long seed) {
-        SimPlan plan = of(seed, Mix.draw(seed));
+        return withFaults(seed, Set.of());
+    }
+
+    /** As {@link #of(long)}, with these faults enabled too. */
+    static SimPlan withFaults(long seed, Set<FaultKind> required) {
+        SimPlan plan = of(seed, Mix.draw(seed, required));
         return new SimPlan(plan.shape, plan.mix, 1000 + plan.faultEveryMs / 4, plan.requestEveryMs / 4);
     }
 

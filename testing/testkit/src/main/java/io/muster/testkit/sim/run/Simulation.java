@@ -9,6 +9,7 @@ import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
+import io.muster.testkit.invariant.FailureClass;
 import io.muster.testkit.invariant.HandledWork;
 import io.muster.testkit.invariant.ReplicaLimits;
 import io.muster.testkit.sim.nemesis.FaultKind;
@@ -307,8 +308,18 @@ public final class Simulation {
             }
         }
         long seconds = (cluster.queue().nowNs() - startNs) / SECOND;
-        cluster.invariants()
-                .judge(12, false, "not converged " + seconds + " s " + when + ": " + missing.orElse("it just has"));
+        requireConverged(false, "not converged " + seconds + " s " + when + ": " + missing.orElse("it just has"));
+    }
+
+    /** Invariant 12. A cluster that serves everything may still lack replicas, or have a move or an operation in progress. */
+    private void requireConverged(boolean holds, String otherwise) {
+        boolean isOutage = !holds && !isServing();
+        cluster.invariants().judge(12, isOutage ? FailureClass.OUTAGE : FailureClass.OTHER, holds, () -> otherwise);
+    }
+
+    private boolean isServing() {
+        Survivors survivors = new Survivors(cluster);
+        return cluster.controller() != null && survivors.partitions().stream().allMatch(survivors::isServed);
     }
 
     private Optional<String> missing() {
@@ -388,7 +399,7 @@ public final class Simulation {
     private void awaitStalledRollout() {
         long deadline = cluster.queue().nowNs() + Rollout.STALLED_AFTER_MS * 1_000_000 + CONVERGE_SECONDS * SECOND;
         while (Rollout.of(cluster.invariants().image()).isActive()) {
-            cluster.invariants().judge(12, cluster.queue().nowNs() <= deadline, "a stalled rollout does not end");
+            requireConverged(cluster.queue().nowNs() <= deadline, "a stalled rollout does not end");
             cluster.runFor(SECOND);
         }
     }
@@ -422,8 +433,7 @@ public final class Simulation {
                                     + cluster.invariants().lastCause());
         }
         Optional<String> missing = missing();
-        cluster.invariants()
-                .judge(12, missing.isEmpty(), "it had converged, was left alone, and now: " + missing.orElse(""));
+        requireConverged(missing.isEmpty(), "it had converged, was left alone, and now: " + missing.orElse(""));
     }
 
     /** Invariant 8: one broker dies, alone or with the controller, and its partitions must be led again in time. */

@@ -1,5 +1,6 @@
 package io.muster.testkit.sim.run;
 
+import io.muster.testkit.invariant.FailureClass;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,6 +39,10 @@ public final class SimulationFailed extends RuntimeException {
     /** The first sentence of the message: the violation. */
     public String what() {
         return String.valueOf(getCause() == null ? getMessage() : getCause().getMessage());
+    }
+
+    public FailureClass failureClass() {
+        return FailureClass.of(this);
     }
 
     /** The command that replays the run step by step. */

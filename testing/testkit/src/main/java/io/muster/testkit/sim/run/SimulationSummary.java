@@ -1,5 +1,6 @@
 package io.muster.testkit.sim.run;
 
+import io.muster.testkit.invariant.FailureClass;
 import io.muster.testkit.sim.nemesis.FaultKind;
 import io.muster.testkit.sim.work.DataEvent;
 import java.io.PrintWriter;
@@ -46,6 +47,12 @@ public record SimulationSummary(
         return faults.values().stream().mapToLong(n -> n).sum();
     }
 
+    public long failureCount(FailureClass failureClass) {
+        return failures.stream()
+                .filter(failure -> failure.failureClass() == failureClass)
+                .count();
+    }
+
     /** Prints a table. */
     public void print(PrintWriter out) {
         row(out, "seeds", seeds);
@@ -61,8 +68,12 @@ public record SimulationSummary(
         faults.forEach((kind, n) -> row(out, "  " + kind.label(), n));
         pairs.print(out);
         row(out, "failures", failures.size());
+        for (FailureClass failureClass : FailureClass.values()) {
+            row(out, "  " + failureClass.label(), failureCount(failureClass));
+        }
         for (SimulationFailed failure : failures) {
             out.println("  seed " + failure.seed() + ": " + failure.what());
+            out.println("    class: " + failure.failureClass().label());
             out.println("    replay: " + failure.replayCommand());
         }
     }

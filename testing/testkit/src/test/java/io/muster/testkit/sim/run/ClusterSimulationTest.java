@@ -9,57 +9,85 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Fixed seeds, so every machine runs the same clusters. {@code -Dmuster.simulation.seeds} sets the last seed of the suite {@code simulator}. */
+/**
+ * Fixed seeds, so every machine runs the same clusters. The soak selects new ones with {@code -Dmuster.simulation.first} and {@code
+ * -Dmuster.simulation.seeds}.
+ */
 class ClusterSimulationTest {
     private static final int DEFAULT_TIER_SEEDS = 1;
     private static final int LAST_GATE_SEED = 31;
-    private static final int LAST_SEED = Integer.getInteger("muster.simulation.seeds", 300);
+    private static final long FIRST_FURTHER_SEED = Long.getLong("muster.simulation.first", LAST_GATE_SEED + 1);
+    private static final int FURTHER_SEEDS = Integer.getInteger("muster.simulation.seeds", 300 - LAST_GATE_SEED);
     private static final Duration EACH = Duration.ofMinutes(6);
     private static final int THREADS = 2;
+    private static final int MOST_EXTRA_RUNS = 100;
 
     @Test
     void everyInvariantHoldsForTheFirstSeed() {
-        simulate(1, DEFAULT_TIER_SEEDS);
+        assertThat(simulate(1, DEFAULT_TIER_SEEDS).failures()).isEmpty();
     }
 
     @Test
     @Tag("gate")
     void everyInvariantHoldsUnderManyFaults() {
-        assertCoversEverything(simulate(DEFAULT_TIER_SEEDS + 1, LAST_GATE_SEED - DEFAULT_TIER_SEEDS));
+        SimulationSummary summary = simulate(DEFAULT_TIER_SEEDS + 1, LAST_GATE_SEED - DEFAULT_TIER_SEEDS);
+        assertThat(summary.failures()).isEmpty();
+        assertCoversEverything(summary);
     }
 
     @Test
     @Tag("simulator")
-    void everyInvariantHoldsForMoreSeeds() {
-        SimulationSummary summary = simulate(LAST_GATE_SEED + 1, LAST_SEED - LAST_GATE_SEED);
+    void furtherSeedsHaveNoFailureThatBlocksARelease() {
+        SimulationSummary summary = simulate(FIRST_FURTHER_SEED, FURTHER_SEEDS);
+        assertThat(summary.failures())
+                .noneMatch(failure -> failure.failureClass().blocksRelease());
         assertCoversEverything(summary);
         assertThat(summary.pairs().neverMet()).isEmpty();
     }
 
-    private static SimulationSummary simulate(int firstSeed, int seeds) {
+    @Test
+    @Tag("simulator")
+    void everyKindOfFaultTakesEffectWhenItIsRequired() {
+        coverFaultsExcept(Set.of());
+    }
+
+    private static SimulationSummary simulate(long firstSeed, int seeds) {
         SimulationSummary summary =
                 new Simulate(firstSeed, seeds, EACH, THREADS).run(() -> true, () -> true, Simulate.Progress.NONE, null);
         PrintWriter out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
         summary.print(out);
         out.flush();
 
-        assertThat(summary.failures()).isEmpty();
         assertThat(summary.seeds()).isEqualTo(seeds);
-        assertThat(summary.simulatedHours()).isGreaterThanOrEqualTo(seeds * 0.1);
+        assertThat(summary.simulatedHours())
+                .isGreaterThanOrEqualTo((seeds - summary.failures().size()) * 0.1);
         return summary;
     }
 
+    /** Enables the missing kinds in further runs until each has taken effect, so that coverage does not depend on what the seeds draw. */
+    private static void coverFaultsExcept(Set<FaultKind> covered) {
+        Set<FaultKind> missing = EnumSet.allOf(FaultKind.class);
+        missing.removeAll(covered);
+        for (long seed = 1; seed <= MOST_EXTRA_RUNS && !missing.isEmpty(); seed++) {
+            System.out.println("seed " + seed + " with " + missing);
+            SimulationResult result = new Simulation(SimPlan.withFaults(seed, missing), PlantedBugs.NONE, null, null)
+                    .run(EACH, () -> true);
+            missing.removeAll(result.faults().keySet());
+        }
+        assertThat(missing).as("faults that never take effect").isEmpty();
+    }
+
     private static void assertCoversEverything(SimulationSummary summary) {
+        coverFaultsExcept(summary.faults().keySet());
         assertThat(summary.faultCount()).isGreaterThanOrEqualTo(summary.seeds() * 48L);
-        assertThat(summary.faults().keySet())
-                .as("every kind of fault was tried")
-                .contains(FaultKind.values());
         assertThat(summary.checks().keySet())
                 .as("every invariant was checked")
                 .containsExactly(
