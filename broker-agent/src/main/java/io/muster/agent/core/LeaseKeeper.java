@@ -2,6 +2,7 @@ package io.muster.agent.core;
 
 import io.muster.metadata.image.Generation;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * This broker's leases and its {@link Tenure}. A renewal extends the newest lease or begins another. A lease that follows a gap is used
@@ -19,6 +20,8 @@ final class LeaseKeeper {
     /** The length of the newest lease when it was granted. */
     private volatile long lengthNs;
 
+    /** The longest gap between two leases since {@link #takeGapNs}. */
+    private final AtomicLong gapNs = new AtomicLong();
     /** Guarded by this. */
     private boolean acceptsRenewals = true;
 
@@ -59,11 +62,15 @@ final class LeaseKeeper {
      */
     synchronized void renew(long sentAtNs, long grantedNs, long offset, long nowNs) {
         if (grantedNs > 0 && sentAtNs + grantedNs > nowNs && acceptsRenewals) {
+            long lastLengthNs = lengthNs;
             lengthNs = grantedNs;
             if (Generation.of(offset) != Generation.of(newest.usableFromOffset())) {
                 newest.end(); // the new quorum may have granted its work to others
             }
             if (!extend(sentAtNs + grantedNs)) {
+                if (!newest.isNone() && nowNs >= newest.untilNanos()) {
+                    gapNs.accumulateAndGet(lastLengthNs + nowNs - newest.untilNanos(), Math::max);
+                }
                 newest = new Lease(clock, sentAtNs + grantedNs, offset);
             }
         }
@@ -133,6 +140,11 @@ final class LeaseKeeper {
             return OptionalLong.empty();
         }
         return OptionalLong.of(last.isNone() ? 0 : Math.max(0, nowNs - last.untilNanos()) / 1_000_000);
+    }
+
+    /** How long a lease would have had to be to last until the next one began; 0 if none has expired since the last call. */
+    long takeGapNs() {
+        return gapNs.getAndSet(0);
     }
 
     Tenure tenure() {

@@ -2,7 +2,7 @@ package io.muster.agent.core;
 
 import java.util.Optional;
 
-/** Notices when renewals take so long that a single lost one lets the lease expire. Thread-safe. */
+/** Notices when renewals take so long that a single lost one lets the lease expire. Not thread-safe. */
 final class SlowAnswers {
     private static final long SAY_SO_AGAIN_NS = 600_000_000_000L;
 
@@ -15,7 +15,7 @@ final class SlowAnswers {
      * @param intervalNs between two lease requests
      * @param leaseNs the length of a lease, from the sending of its request
      */
-    synchronized Optional<String> check(long tookNs, long intervalNs, long leaseNs, long nowNs) {
+    Optional<String> check(long tookNs, long intervalNs, long leaseNs, long nowNs) {
         boolean survivesOneLoss = tookNs + 2 * intervalNs < leaseNs;
         if (survivesOneLoss || leaseNs <= 0 || (saidNs != Nanos.NEVER && nowNs - saidNs < SAY_SO_AGAIN_NS)) {
             return Optional.empty();

@@ -4,11 +4,13 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A run of leases whose gaps are each shorter than the grace period. Ownerships belong to a tenure, so suspending and resuming all of
- * them is one write. Without a grace period, a tenure is one lease. Thread-safe.
+ * them is one write. Without a grace period, a tenure is one lease. Thread-safe and lock-free.
  */
 final class Tenure {
     private final LeaseClock clock;
@@ -17,11 +19,13 @@ final class Tenure {
     private final Map<CountDownLatch, BooleanSupplier> waiters = new ConcurrentHashMap<>();
 
     private volatile Lease lease;
-    private volatile boolean ended;
+    /** The lease that the next one may continue; null once the tenure is over. It decides a race between expiry and {@link #resume}. */
+    private final AtomicReference<@Nullable Lease> continuable;
 
     Tenure(LeaseClock clock, Lease first, long graceNs) {
         this.clock = clock;
         this.lease = first;
+        this.continuable = new AtomicReference<>(first);
         this.graceNs = graceNs;
     }
 
@@ -36,14 +40,13 @@ final class Tenure {
 
     /** True if no lease can continue it any more. Once any thread has seen that, it stays so. */
     boolean isOver() {
-        return ended || (!lease.holds() && endIfExpired());
-    }
-
-    private synchronized boolean endIfExpired() {
-        if (!lease.holds() && (graceNs == 0 || clock.getAsLong() - overNs() >= 0)) {
-            ended = true;
+        for (Lease last = continuable.get(); last != null; last = continuable.get()) {
+            if (last.holds() || (graceNs > 0 && clock.getAsLong() - (last.untilNanos() + graceNs) < 0)) {
+                return false;
+            }
+            continuable.compareAndSet(last, null);
         }
-        return ended;
+        return true;
     }
 
     /** When it is over unless a lease continues it. */
@@ -53,19 +56,17 @@ final class Tenure {
 
     /** Continues it, unless it is over. Every ownership that the image no longer grants must be closed first. */
     boolean resume(Lease next) {
-        synchronized (this) {
-            if (isOver()) {
-                return false;
-            }
-            lease = next;
+        if (isOver() || !continuable.compareAndSet(lease, next)) {
+            return false;
         }
+        lease = next;
         signal();
         return true;
     }
 
     /** Ends it, and its lease. */
     void end() {
-        ended = true;
+        continuable.set(null);
         lease.end();
         signal();
     }

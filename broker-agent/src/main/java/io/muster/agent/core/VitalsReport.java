@@ -22,6 +22,7 @@ final class VitalsReport {
     private static final int EVENTS_MAX = 1_000;
 
     private final Deque<Long> lapsesNs = new ArrayDeque<>();
+    private final Deque<Gap> gaps = new ArrayDeque<>();
     private final Deque<Long> overlapsNs = new ArrayDeque<>();
     private final Deque<Long> giveUpsNs = new ArrayDeque<>();
     private final FailingJobs jobs = new FailingJobs();
@@ -32,6 +33,8 @@ final class VitalsReport {
     private String lastGiveUp = "";
     private volatile BrokerVitals space = BrokerVitals.getDefaultInstance();
     private @Nullable BrokerVitals sent;
+
+    private record Gap(long lengthMs, long endedNs) {}
 
     /** @param replicas the live table */
     VitalsReport(AgentSettings settings, Map<Partition, LocalReplica> replicas) {
@@ -55,6 +58,17 @@ final class VitalsReport {
     void lapseExpired(long nowNs) {
         lapsesNs.pollLast();
         lapsed(nowNs);
+    }
+
+    /** A lease is in use again after a lapse. Only the gaps that no later one exceeds are kept, so the first is the longest. */
+    void gapEnded(long lengthMs, long nowNs) {
+        gaps.removeIf(gap -> gap.lengthMs() <= lengthMs);
+        gaps.addLast(new Gap(lengthMs, nowNs));
+    }
+
+    private long longestGapMs(long nowNs) {
+        gaps.removeIf(gap -> nowNs - gap.endedNs() > LAPSE_WINDOW_NS);
+        return gaps.isEmpty() ? 0 : gaps.getFirst().lengthMs();
     }
 
     void overlapped(long nowNs) {
@@ -98,6 +112,7 @@ final class VitalsReport {
     void fill(StatusUpdate.Builder update, long nowNs) {
         BrokerVitals vitals = jobs.addTo(space.toBuilder())
                 .setRecentLapses(countSince(lapsesNs, nowNs - LAPSE_WINDOW_NS))
+                .setLongestRenewalGapMs(longestGapMs(nowNs))
                 .setRecentOverlaps(countSince(overlapsNs, nowNs - OVERLAP_WINDOW_NS))
                 .setRecentGiveUps(countSince(giveUpsNs, nowNs - GIVE_UP_WINDOW_NS))
                 .addAllNeverServed(neverServed.report(nowNs))

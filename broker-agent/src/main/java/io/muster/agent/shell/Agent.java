@@ -7,7 +7,6 @@ import io.muster.agent.core.AgentListener;
 import io.muster.agent.core.AgentListeners;
 import io.muster.agent.core.AgentSettings;
 import io.muster.agent.core.AgentState;
-import io.muster.agent.core.LeaseClock;
 import io.muster.agent.core.ReplicaCounts;
 import io.muster.agent.core.SuspendAwareClock;
 import io.muster.agent.rpc.ReconnectThrottle;
@@ -63,7 +62,7 @@ public final class Agent implements AutoCloseable {
     private static final long LOOK_NS = 2_000_000L;
 
     /** One for all agents, because it reads a file several times a second. */
-    private static final LeaseClock CLOCK =
+    private static final SuspendAwareClock CLOCK =
             new SuspendAwareClock(System::nanoTime, System::currentTimeMillis, new BootTime());
 
     private static final long WALL_OFFSET_NS =
@@ -240,9 +239,11 @@ public final class Agent implements AutoCloseable {
 
     private void turn() throws InterruptedException {
         long wakeNs = Math.min(core.nextTickNs(), core.alignedRenewalNs(WALL_OFFSET_NS));
-        long sleepNs = Math.min(wakeNs - CLOCK.getAsLong(), LONGEST_SLEEP_NS);
-        Inbox.Input input = inbox.take(Math.max(0, sleepNs));
+        long sleepNs = Math.max(0, Math.min(wakeNs - CLOCK.getAsLong(), LONGEST_SLEEP_NS));
+        timer.sleeps(sleepNs);
+        Inbox.Input input = inbox.take(sleepNs);
         timer.turnBegins();
+        CLOCK.logSuspensions();
         long beganNs = System.nanoTime();
         while (input != null) {
             input.to(core, CLOCK.getAsLong());
@@ -258,7 +259,6 @@ public final class Agent implements AutoCloseable {
             marks.told();
         }
         publish();
-        timer.turnEnds();
         inbox.turnEnds();
     }
 

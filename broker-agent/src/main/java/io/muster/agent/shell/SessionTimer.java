@@ -5,38 +5,71 @@ import io.muster.agent.core.LeaseClock;
 import io.muster.agent.rpc.VoterConnections;
 import io.muster.task.SharedThreads;
 import io.muster.task.Surviving;
+import io.muster.task.Threads;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Does what must not wait behind the work of an agent's thread. It keeps the lease while that thread handles one long input, such as an
- * image with a million replicas, and it keeps the streams to the voters open. All agents of a process share one tick for it. Thread-safe.
+ * Does what must not wait behind the work of an agent's thread. It keeps the lease while that thread handles one long input, waits for a
+ * lock that an application's thread holds, or wakes up late. It also keeps the streams to the voters open. Thread-safe.
+ *
+ * <p>Lease requests have a thread of their own, which takes no lock that an application's thread can hold. The rest runs on the shared
+ * timer, where it may wait for the session's monitor or for a name lookup.
  */
 final class SessionTimer implements AutoCloseable {
-    /** The agent's thread counts as busy after this time in one turn. */
+    /** The agent's thread counts as busy this long after its turn was due. */
     private static final long BUSY_NS = TimeUnit.MILLISECONDS.toNanos(50);
-
-    /** After this time in one turn it is stuck, and the broker must lose its lease. */
+    /** After this time it is stuck, and the broker must lose its lease. */
     private static final long STUCK_NS = TimeUnit.SECONDS.toNanos(30);
 
     private static final long PERIOD_MS = 200;
-    private static final long IDLE = Long.MIN_VALUE;
+    private static final long NOT_STARTED = Long.MIN_VALUE;
 
-    private static final Set<Runnable> TICKS = new CopyOnWriteArraySet<>();
+    private static final ScheduledExecutorService LEASE_THREAD =
+            Threads.timer(task -> SharedThreads.shared(Threads.daemon("muster-lease-timer", task)));
+    private static final SharedTick LEASE_TICK = new SharedTick(
+            all -> LEASE_THREAD.scheduleWithFixedDelay(all, PERIOD_MS, PERIOD_MS, TimeUnit.MILLISECONDS));
+    private static final SharedTick SESSION_TICK = new SharedTick(all -> SharedThreads.tickEvery(PERIOD_MS, all));
 
-    /** Runs while there are timers. Guarded by {@link #TICKS}. */
-    private static @Nullable Future<?> ticking;
-
-    private final Runnable tick = Surviving.failures("the session's timer", this::tick);
+    private final Runnable leaseTask = Surviving.failures("the lease's timer", this::requestLease);
+    private final Runnable sessionTask = Surviving.failures("the session's timer", this::keepSession);
     private final AgentCore core;
     private final Inbox inbox;
     private final LeaseClock clock;
     private final VoterConnections voters;
+    /** When the current turn began, or when the next one is due. */
+    private volatile long turnNs = NOT_STARTED;
 
-    private volatile long turnBeganNs = IDLE;
+    /** One periodic task for all agents of a process. It is scheduled while there are any. */
+    private static final class SharedTick {
+        private final Set<Runnable> tasks = new CopyOnWriteArraySet<>();
+        private final Function<Runnable, Future<?>> schedule;
+        private @Nullable Future<?> scheduled;
+
+        SharedTick(Function<Runnable, Future<?>> schedule) {
+            this.schedule = schedule;
+        }
+
+        synchronized void add(Runnable task) {
+            tasks.add(task);
+            if (scheduled == null) {
+                scheduled = schedule.apply(() -> tasks.forEach(Runnable::run));
+            }
+        }
+
+        synchronized void remove(Runnable task) {
+            tasks.remove(task);
+            if (tasks.isEmpty() && scheduled != null) {
+                scheduled.cancel(false);
+                scheduled = null;
+            }
+        }
+    }
 
     SessionTimer(AgentCore core, Inbox inbox, LeaseClock clock, VoterConnections voters) {
         this.core = core;
@@ -47,40 +80,33 @@ final class SessionTimer implements AutoCloseable {
 
     void start() {
         voters.maintain(System.nanoTime());
-        add(tick);
+        LEASE_TICK.add(leaseTask);
+        SESSION_TICK.add(sessionTask);
     }
 
-    private static void add(Runnable tick) {
-        synchronized (TICKS) {
-            TICKS.add(tick);
-            if (ticking == null) {
-                ticking = SharedThreads.tickEvery(PERIOD_MS, () -> TICKS.forEach(Runnable::run));
-            }
-        }
-    }
-
-    private static void remove(Runnable tick) {
-        synchronized (TICKS) {
-            TICKS.remove(tick);
-            if (TICKS.isEmpty() && ticking != null) {
-                ticking.cancel(false);
-                ticking = null;
-            }
-        }
+    /** The agent's thread is about to sleep for at most this time. */
+    void sleeps(long sleepNs) {
+        turnNs = System.nanoTime() + sleepNs;
     }
 
     void turnBegins() {
-        turnBeganNs = System.nanoTime();
+        turnNs = System.nanoTime();
     }
 
-    void turnEnds() {
-        turnBeganNs = IDLE;
+    private boolean isAgentBusy() {
+        long sinceNs = turnNs;
+        long busyNs = sinceNs == NOT_STARTED ? 0 : System.nanoTime() - sinceNs;
+        return busyNs > BUSY_NS && busyNs < STUCK_NS;
     }
 
-    private void tick() {
-        long beganNs = turnBeganNs;
-        long busyNs = beganNs == IDLE ? 0 : System.nanoTime() - beganNs;
-        if (busyNs > BUSY_NS && busyNs < STUCK_NS) {
+    private void requestLease() {
+        if (isAgentBusy()) {
+            core.requestLeaseIfDue(clock.getAsLong());
+        }
+    }
+
+    private void keepSession() {
+        if (isAgentBusy()) {
             Inbox.Renewed newest = inbox.newestRenewal();
             core.keepAlive(newest.stream(), newest.renewal(), clock.getAsLong());
         }
@@ -89,7 +115,8 @@ final class SessionTimer implements AutoCloseable {
 
     @Override
     public void close() {
-        remove(tick);
+        LEASE_TICK.remove(leaseTask);
+        SESSION_TICK.remove(sessionTask);
         voters.close();
     }
 }

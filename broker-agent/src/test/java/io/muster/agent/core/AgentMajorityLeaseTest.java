@@ -81,6 +81,25 @@ class AgentMajorityLeaseTest {
     }
 
     @Test
+    void renewalsDoNotWaitForAnAgentThatIsStoppedInsideItsSession() {
+        rig.whileSendingToController = () -> assertThat(CompletableFuture.runAsync(() -> {
+                    for (int i = 0; i < 20; i++) {
+                        rig.freeze(500);
+                        rig.core.requestLeaseIfDue(rig.nowNs);
+                        rig.core.promised(promise("a:a").build(), rig.nowNs);
+                    }
+                }))
+                .succeedsWithin(Duration.ofSeconds(10));
+
+        rig.core.applicationReady(false, rig.nowNs);
+        rig.freeze(10);
+        rig.core.tick(rig.nowNs);
+
+        assertThat(rig.core.leaseUntilNs()).isGreaterThan(firstEndNs + 10_000 * MS);
+        assertThat(ownership.isValid()).isTrue();
+    }
+
+    @Test
     void alignedRenewalsAreNeverLateAndDoNotDrift() {
         long offsetNs = 37 * MS;
         long firstNs = rig.core.alignedRenewalNs(offsetNs);
@@ -189,7 +208,7 @@ class AgentMajorityLeaseTest {
         rig.core.quit(rig.nowNs);
         grant();
         rig.pass(1_000);
-        rig.core.keepAlive(rig.stream, null, rig.nowNs);
+        rig.core.requestLeaseIfDue(rig.nowNs);
         assertThat(request()).isNotEqualTo(last);
         assertThat(rig.core.leaseUntilNs()).isEqualTo(firstEndNs);
     }
@@ -199,7 +218,7 @@ class AgentMajorityLeaseTest {
         int before = rig.leaseRequests.size();
         for (int i = 0; i < 40; i++) {
             rig.freeze(250);
-            rig.core.keepAlive(rig.stream, null, rig.nowNs);
+            rig.core.requestLeaseIfDue(rig.nowNs);
             grant();
         }
         assertThat(ownership.isValid()).isTrue();

@@ -48,6 +48,10 @@ final class AgentRig implements AgentOutputs, AgentListener {
     final List<String> states = new ArrayList<>();
     final List<ReleaseOutcome> outcomes = new ArrayList<>();
     Runnable whileSendingLeaseRequest = () -> {};
+    Runnable whileSendingToController = () -> {};
+    /** What guards and leases read. */
+    LeaseClock clock = () -> nowNs;
+
     int lapsed;
     int overlaps;
     long stream;
@@ -85,7 +89,7 @@ final class AgentRig implements AgentOutputs, AgentListener {
                 .configured(configured)
                 .data(data)
                 .build();
-        core = new AgentCore(settings, () -> nowNs, new SplittableRandom(7), this, this);
+        core = new AgentCore(settings, () -> clock.getAsLong(), new SplittableRandom(7), this, this);
     }
 
     // ---- outputs
@@ -103,6 +107,7 @@ final class AgentRig implements AgentOutputs, AgentListener {
 
     @Override
     public void send(long stream, SessionUp message) {
+        whileSendingToController.run();
         sent.add(message);
         sentAtNs = nowNs;
     }

@@ -193,6 +193,39 @@ class StatusReportsTest {
         assertThat(rig.vitals().getRecentLapses()).isZero();
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {0, 10_000})
+    void theLongestRenewalGapIsReportedForFiveMinutes(long graceMs) {
+        rig = new AgentRig(Settings.DEFAULTS.with(BrokerKeys.LEASE_GRACE_MS, graceMs)).leading(3, ME);
+        long longMs = lapse(6_000);
+        assertThat(rig.vitals().getLongestRenewalGapMs()).isEqualTo(longMs);
+
+        rig.passWithLease(100_000);
+        long shortMs = lapse(2_500);
+        assertThat(rig.vitals().getLongestRenewalGapMs()).isEqualTo(longMs);
+
+        rig.passWithLease(200_000);
+        assertThat(rig.vitals().getLongestRenewalGapMs()).isEqualTo(shortMs);
+        rig.passWithLease(100_000);
+        assertThat(rig.vitals().getLongestRenewalGapMs()).isZero();
+    }
+
+    /** Returns the time from the last heartbeat that was confirmed until the next confirmation. */
+    private long lapse(long silentMs) {
+        rig.finishCalls();
+        long lastSentNs = rig.core.leaseUntilNs() - rig.core.leaseNs();
+        rig.pass(silentMs);
+        rig.renewAfterReconnect();
+        return (rig.nowNs - lastSentNs) / AgentRig.MS;
+    }
+
+    @Test
+    void aBrokerWithoutPartitionsReportsNoRenewalGap() {
+        rig.active().pass(2_500);
+        rig.renewAfterReconnect();
+        assertThat(rig.vitals().getLongestRenewalGapMs()).isZero();
+    }
+
     @Test
     void aLapseCountsForFiveMinutesFromTheEndOfItsGracePeriod() {
         rig = new AgentRig(Settings.DEFAULTS.with(BrokerKeys.LEASE_GRACE_MS, 20_000L)).leading(3, ME);

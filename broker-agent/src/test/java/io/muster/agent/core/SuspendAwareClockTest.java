@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SuspendAwareClockTest {
     private static final long MS = 1_000_000;
@@ -67,6 +70,62 @@ class SuspendAwareClockTest {
             slow.getAsLong();
         }
         assertThat(slow.toNanoTime(0)).as("nothing counts as slept").isZero();
+    }
+
+    /** Before and after each read of a clock, the thread may be stopped, the machine may sleep, and other threads may read the time. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void noInterleavingHidesASleep(boolean knowsBoot) {
+        bootIsKnown = knowsBoot;
+        for (int seed = 0; seed < 20_000; seed++) {
+            new Interleaving(seed).run();
+        }
+    }
+
+    private final class Interleaving {
+        private final int seed;
+        private final Random random;
+        private final long sleptBeforeNs = bootNs - nanos;
+        private int eventsLeft;
+
+        Interleaving(int seed) {
+            this.seed = seed;
+            this.random = new Random(seed);
+        }
+
+        void run() {
+            clock = new SuspendAwareClock(
+                    () -> read(() -> nanos), () -> read(() -> wallMs), () -> read(() -> bootIsKnown ? bootNs : -1));
+            for (eventsLeft = 20; eventsLeft > 0; ) {
+                check();
+            }
+            check();
+        }
+
+        private void check() {
+            long realNs = bootNs - sleptBeforeNs;
+            assertThat(clock.getAsLong())
+                    .as("seed %d", seed)
+                    .isGreaterThanOrEqualTo(realNs - SuspendAwareClock.TOLERANCE_NS);
+        }
+
+        private long read(LongSupplier source) {
+            happen();
+            long value = source.getAsLong();
+            happen();
+            return value;
+        }
+
+        private void happen() {
+            while (eventsLeft > 0 && random.nextInt(3) == 0) {
+                eventsLeft--;
+                switch (random.nextInt(3)) {
+                    case 0 -> passes(random.nextInt(2_500));
+                    case 1 -> sleeps(random.nextInt(5_000));
+                    default -> check();
+                }
+            }
+        }
     }
 
     /** Shown by reading: nanoTime stands still in a suspended machine, and so did the lease. */

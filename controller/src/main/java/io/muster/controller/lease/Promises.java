@@ -10,18 +10,23 @@ import io.muster.rpc.v1.LeaseRequest;
 import io.muster.rpc.v1.PromiseReport;
 import io.muster.rpc.v1.VoterSet;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** One voter's promises, whether or not it leads (ADR 12, rules 1 to 4). They exist only in memory. Thread-safe; never blocks. */
+/**
+ * One voter's promises, whether or not it leads (ADR 12, rules 1 to 4). They exist only in memory. Thread-safe; never blocks.
+ *
+ * <p>{@link #uncovered} and {@link #granted} take no lock, because an application's thread calls them for health checks and metrics.
+ */
 public final class Promises {
     private static final long MS = 1_000_000;
 
@@ -30,7 +35,7 @@ public final class Promises {
     private final LongSupplier nanoClock;
 
     /** Only brokers of the image have an entry. */
-    private final Map<Integer, Holder> holders = new HashMap<>();
+    private final Map<Integer, Holder> holders = new ConcurrentHashMap<>();
 
     /** The last request of each stream, if it was refused. */
     private final Map<Stream, LeaseRequest> refused = new LinkedHashMap<>();
@@ -45,13 +50,13 @@ public final class Promises {
 
     private long listeningSinceNs;
     private long lastReportNs;
-    private long granted;
+    private final LongAdder granted = new LongAdder();
 
     /** One broker epoch. */
     private static final class Holder {
         final long epoch;
         long heardNs;
-        long promiseEndNs;
+        volatile long promiseEndNs;
         OptionalLong renewedNs = OptionalLong.empty();
 
         Holder(long epoch, long nowNs) {
@@ -143,7 +148,7 @@ public final class Promises {
         }
         holder.promiseEndNs =
                 nowNs + Math.max(holder.promiseEndNs - nowNs, leases.terms().getPromiseMs() * MS);
-        granted++;
+        granted.increment();
         return template.toBuilder().setSequence(request.getSequence()).build();
     }
 
@@ -170,7 +175,7 @@ public final class Promises {
     }
 
     /** The brokers that may hold a lease and have no promise from this voter. They would lose it if another voter stopped. */
-    public synchronized List<Integer> uncovered(MetadataImage image) {
+    public List<Integer> uncovered(MetadataImage image) {
         long nowNs = nanoClock.getAsLong();
         List<Integer> uncovered = new ArrayList<>();
         for (Broker broker : image.brokers()) {
@@ -279,7 +284,7 @@ public final class Promises {
     }
 
     /** The number of promises since the start of the process. */
-    public synchronized long granted() {
-        return granted;
+    public long granted() {
+        return granted.sum();
     }
 }

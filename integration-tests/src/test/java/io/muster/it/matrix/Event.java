@@ -54,7 +54,11 @@ enum Event {
         cluster.stop(Muster::close, 1, 2, 3);
         cluster.start(1, 2, 3);
         return () -> {};
-    });
+    }),
+    /** With the session timeout of the production checklist. No ownership may end. */
+    BUSY_JVM(Kind.NODE_BY_NODE, JvmFaults::overload),
+    /** Runs in a JVM of its own, which is stopped for longer than the session timeout. */
+    PAUSE(Kind.UNPLANNED, JvmFaults::pause);
 
     static final int SUBJECT = 2;
 
@@ -76,6 +80,10 @@ enum Event {
     Event(Kind kind, Function<Cluster, Runnable> action) {
         this.kind = kind;
         this.action = action;
+    }
+
+    boolean needsOwnJvm() {
+        return this == FIRST_START || this == PAUSE;
     }
 
     boolean promises(Kind promise) {

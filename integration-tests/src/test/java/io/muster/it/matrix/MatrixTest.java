@@ -34,8 +34,7 @@ class MatrixTest {
     private static Stream<DynamicTest> cellsOf(Event event, Path dir) {
         try {
             List<Application> applications = Applications.of(event, dir);
-            List<String> problems =
-                    event == Event.FIRST_START ? inColdJvm(event, dir) : Trial.run(event, dir, applications);
+            List<String> problems = event.needsOwnJvm() ? inColdJvm(event, dir) : Trial.run(event, dir, applications);
             return Stream.concat(Stream.of(Trial.ALL), applications.stream().map(application -> application.name))
                     .map(name -> DynamicTest.dynamicTest(
                             name,

@@ -68,6 +68,10 @@ final class Trial {
 
         Runnable undo = event.happen(cluster);
         eventually(event.promises(Event.Kind.BALANCING) ? this::unevenness : Trial::unserved);
+        if (event == Event.BUSY_JVM) {
+            check(application ->
+                    unless(application.ledger.owners().equals(before.get(application)), "an ownership has ended"));
+        }
         if (event.promises(Event.Kind.ONE_NODE)) {
             check(application -> disturbances(application, before.getOrDefault(application, Map.of())));
         }

@@ -58,7 +58,7 @@ public final class SharedThreads {
         return thread;
     }
 
-    /** Repeats a task on the timer's own thread, which also keeps leases alive. The task must neither block nor throw. */
+    /** Repeats a task on the timer's own thread, which also keeps sessions alive. The task must neither block nor throw. */
     public static Future<?> tickEvery(long periodMs, Runnable quick) {
         return TIMER.scheduleWithFixedDelay(quick, periodMs, periodMs, TimeUnit.MILLISECONDS);
     }

@@ -363,6 +363,27 @@ class ObservedStatusTest {
     }
 
     @Test
+    void theLongestRenewalGapIsANoticeWithTheTimingsThatCoverIt() {
+        send(1, StatusUpdate.newBuilder().setVitals(BrokerVitals.newBuilder().setLongestRenewalGapMs(2_100)));
+        send(2, StatusUpdate.newBuilder().setVitals(BrokerVitals.newBuilder().setLongestRenewalGapMs(2_730)));
+        pass(1_000);
+        assertThat(health().getHealth()).isEqualTo(Severity.HEALTHY);
+        assertThat(runbooks()).containsExactly("MusterLeasesLapse");
+        assertThat(health().getFindings(0).getSentence())
+                .contains(
+                        "Broker 2 had no lease renewal for 2730 ms",
+                        "'muster settings set broker.session.timeout.ms=6000'",
+                        "broker.lease.ms to 4000");
+
+        send(2, StatusUpdate.newBuilder().setVitals(BrokerVitals.newBuilder().setLongestRenewalGapMs(600_000)));
+        pass(1_000);
+        assertThat(health().getFindings(0).getSentence())
+                .as("an outage")
+                .contains("600000 ms")
+                .doesNotContain("settings set");
+    }
+
+    @Test
     void aRejectedBrokerIsAFindingUntilItRegisters() {
         rig.new Client(9).send(Register.newBuilder().setLogId(42));
         assertThat(health().getFindings(0).getSentence()).contains("broker 9", "formatted again");

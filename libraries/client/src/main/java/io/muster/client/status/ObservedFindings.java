@@ -21,6 +21,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /** The findings that follow from the observed status. A controller of an earlier release yields none. Pure. */
@@ -100,6 +101,7 @@ final class ObservedFindings {
                         "lost the lease at least " + LAPSES_MIN
                                 + " times in five minutes, and stopped serving each time.",
                         "MusterLeasesLapse"),
+                renewalGap(cluster),
                 warn(
                         cluster,
                         broker -> broker.getVitals().getRecentOverlaps() > 0,
@@ -132,6 +134,20 @@ final class ObservedFindings {
                         Findings.named("Broker", ids) + " " + problem,
                         "muster brokers describe " + first,
                         runbook));
+    }
+
+    /** A notice, because the broker has a lease again. */
+    private static Optional<Finding> renewalGap(ClusterStatus cluster) {
+        ToLongFunction<BrokerInfo> gapMs =
+                broker -> broker.getObserved().getVitals().getLongestRenewalGapMs();
+        return cluster.getBrokersList().stream()
+                .filter(broker -> gapMs.applyAsLong(broker) > 0)
+                .max(Comparator.comparingLong(gapMs))
+                .map(worst -> finding(
+                        HEALTHY,
+                        new RenewalGap(gapMs.applyAsLong(worst)).describe("Broker " + worst.getId()),
+                        "muster brokers describe " + worst.getId(),
+                        "MusterLeasesLapse"));
     }
 
     private static Optional<Finding> refused(List<RefusedBroker> refused) {

@@ -254,7 +254,11 @@ final class TruthOracle {
                 !isShownDeparted || (broker.registered().isFenced() && (process == null || process.isLeaving())),
                 () -> "a broker is wrongly shown as departed: " + id);
         if (process != null && broker.isSteady() && process.outagesAged(REPORTED_NS, LAPSE_WINDOW_NS) >= LAPSES_MIN) {
-            require(has(report, "MusterLeasesLapse"), () -> "health omits the repeated lapses of broker " + id);
+            require(
+                    report.getFindingsList().stream()
+                            .anyMatch(finding ->
+                                    !isNotice(finding) && finding.getRunbook().equals("MusterLeasesLapse")),
+                    () -> "health omits the repeated lapses of broker " + id);
         }
     }
 
@@ -299,7 +303,8 @@ final class TruthOracle {
             case "MusterBrokersFenced" -> brokers.anyMatch(broker -> !broker.isUp());
             case "MusterLeasesLapse" ->
                 brokers.map(BrokerFacts::process)
-                        .anyMatch(process -> process == null || process.lapses() + process.suspensions() >= LAPSES_MIN);
+                        .anyMatch(process -> process == null
+                                || process.lapses() + process.suspensions() >= (isNotice(finding) ? 1 : LAPSES_MIN));
             case "MusterVotersDown", "MusterQuorumAtRisk" ->
                 cluster.voterIds().stream().anyMatch(id -> cluster.node(id).voter() == null);
             case "MusterBrokersRefused" -> Objects.requireNonNull(term).hasRefused();
@@ -356,6 +361,10 @@ final class TruthOracle {
         require(
                 !isSafe || check.count() == 0,
                 () -> "can-stop objects to broker " + id + " without a cause: " + check.reasons());
+    }
+
+    private static boolean isNotice(Finding finding) {
+        return finding.getSeverity() == Finding.Severity.HEALTHY;
     }
 
     private static boolean has(StatusReport report, String... runbooks) {
