@@ -43,7 +43,6 @@ class PauseIT {
 
             witness.seesAllServedByOneOwner(PARTITIONS);
             Duration recovery = Duration.ofNanos(System.nanoTime() - endedNs);
-            System.out.println("Served " + recovery.toMillis() + " ms after a pause of " + seconds + " s");
             assertThat(recovery).isLessThan(RECOVERY);
 
             String gap = "Broker " + node.id() + " had no lease renewal for ";
