@@ -151,6 +151,15 @@ enum DownStep {
                     .clearWritten()
                     .setConstantColumns(rows.getConstantColumns() & ~added);
         }
+    },
+
+    /** Checkpoints do not affect routes. */
+    FROM_8 {
+        @Override
+        void record(Record.Builder record) {}
+
+        @Override
+        void chunk(SnapshotChunk.Builder chunk) {}
     };
 
     static DownStep from(int level) {
@@ -160,6 +169,7 @@ enum DownStep {
             case 5 -> FROM_5;
             case 6 -> FROM_6;
             case 7 -> FROM_7;
+            case 8 -> FROM_8;
             default -> throw new IllegalArgumentException("format level " + level + " has no DownStep");
         };
     }

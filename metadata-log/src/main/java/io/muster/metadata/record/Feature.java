@@ -33,7 +33,8 @@ public enum Feature {
     ELECTION_RECORDS(7, "unclean elections appear in the metrics and in 'muster health'"),
     HANDLED_RESOURCES(7, "a broker gets only the resources that it handles (Muster.Builder.handles)"),
     CALL_TIMEOUTS(
-            7, "a resource can have its own timeouts for lead and prepare ('muster resources alter --lead-timeout')");
+            7, "a resource can have its own timeouts for lead and prepare ('muster resources alter --lead-timeout')"),
+    CHECKPOINTS(8, "the owner of a partition can save a checkpoint for its successor (Ownership.saveCheckpoint)");
 
     private final int level;
     private final String meaning;

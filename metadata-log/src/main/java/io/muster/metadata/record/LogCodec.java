@@ -19,7 +19,7 @@ public final class LogCodec {
     /** The format level of a log that names none. */
     public static final int FIRST_LEVEL = 1;
     /** The highest format level that this software reads. What is written is the log's own level, a fact in it. */
-    public static final int NEWEST_LEVEL = 7;
+    public static final int NEWEST_LEVEL = 8;
 
     /**
      * The largest size of an entry in bytes. For an entry above 4 MB, Ratis fails the request and makes the leader step
