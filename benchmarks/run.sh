@@ -17,7 +17,7 @@
 # Parts whose results do not depend on the machine's load:
 #   heap        heap for each partition and replica
 #   jars        the dependencies of each artifact
-#   placement   replicas moved as brokers join and leave, among BROKERS (30) and PARTITIONS (10000)
+#   placement   replicas moved as brokers join and leave, among BROKERS (30) and PARTITIONS (10000); moves under a skewed load
 #
 # RUNS (3) sets the repetitions of failover, embedded, large, start and kafka.
 # MUSTER_SKIP_BUILD=1 measures what was built before.
@@ -85,7 +85,11 @@ for part in "${parts[@]}"; do
             observe cluster.HeapPerReplica "$dist" 50000 3
             observe cluster.HeapPerReplica "$dist" 50000 1
             ;;
-        placement) bench placement.PlacementFigures "${PARTITIONS:-10000}" "${BROKERS:-30}" ;;
+        placement)
+            bench placement.PlacementFigures "${PARTITIONS:-10000}" "${BROKERS:-30}"
+            echo
+            bench placement.LoadFigures
+            ;;
     esac
     printf '# took %d s\n' $((SECONDS - began))
 done

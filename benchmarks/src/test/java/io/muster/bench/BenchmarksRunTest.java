@@ -3,6 +3,7 @@ package io.muster.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.bench.cluster.ManyBrokers;
+import io.muster.bench.placement.LoadFigures;
 import io.muster.bench.placement.PlacementFigures;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -21,6 +22,12 @@ class BenchmarksRunTest {
     @Test
     void placement() throws Throwable {
         publishedRows(() -> PlacementFigures.main(new String[] {"1000", "12"}));
+    }
+
+    @Test
+    void skewedLoad() throws Throwable {
+        assertThat(Files.readAllLines(Path.of("../docs/benchmarks.md")))
+                .containsAll(publishedRows(() -> LoadFigures.main(new String[0])));
     }
 
     @Test

@@ -4,6 +4,7 @@ import io.muster.controller.decide.Command;
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.balance.Balance;
+import io.muster.controller.decide.balance.ReportLoads;
 import io.muster.controller.decide.cluster.Bootstrap;
 import io.muster.controller.decide.membership.FenceBroker;
 import io.muster.controller.decide.membership.RegisterBroker;
@@ -25,6 +26,7 @@ import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.record.LogCodec;
 import io.muster.rpc.v1.CreateResourceRequest;
+import io.muster.rpc.v1.LoadReport;
 import io.muster.rpc.v1.Registration;
 import io.muster.rpc.v1.StartOperationRequest;
 import java.util.ArrayList;
@@ -128,6 +130,10 @@ final class MeasuredCluster {
 
     void die(int id) {
         run(new FenceBroker(id, epoch(id), CauseKind.SESSION_TIMEOUT, "no heartbeat for 3000 ms"));
+    }
+
+    void report(int id, List<LoadReport> loads) {
+        run(new ReportLoads(id, epoch(id), loads));
     }
 
     void begin(OperationKind kind, int id) {

@@ -7,7 +7,7 @@ import java.util.List;
 /** Plays each {@link Scenario} on a cluster, and prints what Muster moves and what hashing would move. Deterministic. */
 public final class PlacementFigures {
     /** The controller's default. */
-    private static final int CONCURRENT_MOVES = 100;
+    static final int CONCURRENT_MOVES = 100;
 
     private final int partitions;
     private final int brokers;

@@ -1,14 +1,21 @@
 package io.muster.agent.core;
 
 import io.muster.agent.Partition;
+import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.resource.LoadSteps;
+import io.muster.metadata.record.Feature;
 import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.LoadReport;
+import java.math.BigDecimal;
+import java.math.MathContext;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Queue;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
@@ -18,32 +25,18 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  * nothing cost nothing. Not thread-safe, but for {@link #add}.
  */
 final class LoadMeter {
-    /** Samples in one interval. */
-    private static final int SAMPLES = 8;
-    /** The weight of the newest sample. */
-    private static final double NEWEST = 0.25;
+    private static final SafeLogger LOG = SafeLogger.of(LoadMeter.class);
 
     private final long intervalNs;
     /** Ownerships with a load that are not in {@link #averages} yet. */
     private final Queue<OwnershipHandle> added = new ConcurrentLinkedQueue<>();
 
-    private final Map<OwnershipHandle, Average> averages = new LinkedHashMap<>();
+    private final Map<OwnershipHandle, LoadAverage> averages = new LinkedHashMap<>();
+    /** The names of the resources that the log has warned of. */
+    private final Set<String> tooHeavy = new HashSet<>();
+
+    private final Set<String> tooLight = new HashSet<>();
     private long nextNs;
-
-    /** Of one ownership. */
-    private static final class Average {
-        private double load;
-        /** When the controller may be told next. */
-        private long tellNs;
-        /** What the controller was told in this session; 0 if nothing. */
-        private int told;
-
-        /** An owner that has just begun is not yet as busy as it will be, so the controller is told later. */
-        Average(double load, long tellNs) {
-            this.load = load;
-            this.tellNs = tellNs;
-        }
-    }
 
     /** @param intervalMs how long loads are averaged, milliseconds */
     LoadMeter(long intervalMs) {
@@ -57,35 +50,59 @@ final class LoadMeter {
 
     /** A new session has begun. */
     void repeatAll() {
-        averages.values().forEach(average -> average.told = 0);
+        averages.values().forEach(LoadAverage::repeat);
     }
 
     /** Takes a sample, and adds what is to be told. */
-    void fill(Heartbeat.Builder heartbeat, long nowNs) {
+    void fill(Heartbeat.Builder heartbeat, int formatLevel, long nowNs) {
         for (OwnershipHandle ownership = added.poll(); ownership != null; ownership = added.poll()) {
-            averages.putIfAbsent(ownership, new Average(ownership.load(), nowNs + intervalNs));
+            averages.putIfAbsent(ownership, new LoadAverage(ownership.load(), intervalNs, nowNs));
         }
         Map<Integer, List<Partition>> changed = new TreeMap<>();
+        Map<String, Double> heaviest = new TreeMap<>();
         int room = Reports.MAX_PER_HEARTBEAT;
         averages.keySet().removeIf(OwnershipHandle::isClosed);
-        for (Map.Entry<OwnershipHandle, Average> entry : averages.entrySet()) {
-            OwnershipHandle ownership = entry.getKey();
-            Average average = entry.getValue();
-            average.load += NEWEST * (ownership.load() - average.load);
-            int present = average.told == 0 ? LoadSteps.NORMAL : average.told;
-            int step = LoadSteps.next(present, average.load * LoadSteps.NORMAL);
-            if (step != average.told && nowNs >= average.tellNs && room > 0) {
+        for (Map.Entry<OwnershipHandle, LoadAverage> entry : averages.entrySet()) {
+            Partition partition = entry.getKey().partition();
+            LoadAverage average = entry.getValue();
+            average.sample(entry.getKey().load());
+            OptionalInt step =
+                    room > 0 ? average.takeReport(Feature.FINE_LOADS.isIn(formatLevel), nowNs) : OptionalInt.empty();
+            if (step.isPresent()) {
                 room--;
-                average.told = step;
-                average.tellNs = nowNs + intervalNs;
-                changed.computeIfAbsent(step, each -> new ArrayList<>()).add(ownership.partition());
+                changed.computeIfAbsent(step.getAsInt(), each -> new ArrayList<>())
+                        .add(partition);
             }
+            heaviest.merge(partition.resource(), average.settled(), Math::max);
         }
-        nextNs = nowNs + intervalNs / SAMPLES;
+        heaviest.forEach(this::warnIfClamped);
+        nextNs = nowNs + intervalNs / LoadAverage.SAMPLES;
         changed.forEach((step, partitions) -> Reports.refs(
                 partitions,
                 refs -> heartbeat.addLoads(
                         LoadReport.newBuilder().setPartitions(refs).setLoad(step))));
+    }
+
+    /** Idle partitions beside busy ones are normal, so only the heaviest one shows a wrong unit. */
+    private void warnIfClamped(String resource, double heaviest) {
+        boolean isTooHeavy = heaviest > LoadSteps.MOST;
+        boolean isTooLight = heaviest > 0 && heaviest < LoadSteps.LEAST;
+        if ((isTooHeavy && tooHeavy.add(resource)) || (isTooLight && tooLight.add(resource))) {
+            LOG.warn(
+                    "The highest load that this broker reports for {} is {}, which is clamped to {}, so balancing cannot tell such"
+                            + " partitions apart. Pass Ownership.reportLoad a ratio to a normal partition, not a raw rate.",
+                    resource,
+                    text(heaviest),
+                    text(LoadSteps.nearest(heaviest)));
+        }
+    }
+
+    private static String text(double hundredths) {
+        // A huge report overflows to infinity.
+        return BigDecimal.valueOf(Math.min(hundredths, Long.MAX_VALUE) / LoadSteps.NORMAL)
+                .round(new MathContext(3))
+                .stripTrailingZeros()
+                .toPlainString();
     }
 
     boolean isDue(long nowNs) {

@@ -3,12 +3,23 @@ package io.muster.agent.core;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.muster.agent.Ownership;
+import io.muster.log.v1.FormatLevelRecord;
+import io.muster.log.v1.Record;
+import io.muster.metadata.record.Feature;
 import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.LoadReport;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
 
 /** What the application says about the load of its partitions reaches the controller, coarse and seldom. */
 class AgentLoadTest {
@@ -84,6 +95,83 @@ class AgentLoadTest {
         rig.renewAfterReconnect();
         pass(2 * INTERVAL_MS);
         assertThat(told()).containsExactly("2=25");
+    }
+
+    @Test
+    void theNextControllerIsToldTheSameStep() {
+        Ownership ownership = rig.core.ownerships().get(0);
+        ownership.reportLoad(2);
+        pass(2 * INTERVAL_MS);
+        ownership.reportLoad(1.3);
+        pass(2 * INTERVAL_MS);
+        rig.core.disconnected(rig.stream, "the controller died", rig.nowNs);
+        rig.renewAfterReconnect();
+        pass(2 * INTERVAL_MS);
+        assertThat(told()).containsExactly("0=200", "0=200");
+    }
+
+    @Test
+    void fineStepsAreToldFromFormatLevel8() {
+        Ownership ownership = rig.core.ownerships().get(0);
+        ownership.reportLoad(7);
+        pass(2 * INTERVAL_MS);
+        assertThat(told()).containsExactly("0=800");
+
+        finalizeLevel();
+        pass(2 * INTERVAL_MS);
+        assertThat(told()).containsExactly("0=673");
+
+        for (double load : new double[] {8, 5.7}) {
+            ownership.reportLoad(load);
+            pass(3 * INTERVAL_MS);
+        }
+        assertThat(told()).isEmpty();
+        ownership.reportLoad(8.2);
+        pass(3 * INTERVAL_MS);
+        assertThat(told()).containsExactly("0=800");
+    }
+
+    @Test
+    void aPartitionThatReportsOneBecomesNormalAgain() {
+        finalizeLevel();
+        Ownership ownership = rig.core.ownerships().get(0);
+        ownership.reportLoad(1.19);
+        pass(2 * INTERVAL_MS);
+        ownership.reportLoad(1);
+        pass(2 * INTERVAL_MS);
+        assertThat(told()).containsExactly("0=119", "0=100");
+    }
+
+    private void finalizeLevel() {
+        rig.apply(rig.log.append(Record.newBuilder()
+                .setFormatLevel(FormatLevelRecord.newBuilder().setLevel(Feature.FINE_LOADS.level()))
+                .build()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "2500, 900, 'is 2500, which is clamped to 64'",
+        "0.02, 0, 'is 0.02, which is clamped to 0.25'",
+        "64, 0.01,",
+        "0, 0,"
+    })
+    void theLogWarnsOnceOfClampedReports(double heaviest, double other, @Nullable String warning) {
+        Logger logger = (Logger) LoggerFactory.getLogger(LoadMeter.class);
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.start();
+        logger.addAppender(lines);
+        logger.setLevel(Level.WARN);
+        try {
+            rig.core.ownerships().get(0).reportLoad(heaviest);
+            rig.core.ownerships().get(1).reportLoad(other);
+            pass(3 * INTERVAL_MS);
+        } finally {
+            logger.setLevel(null);
+            logger.detachAppender(lines);
+        }
+        assertThat(lines.list)
+                .hasSize(warning == null ? 0 : 1)
+                .allMatch(line -> line.getFormattedMessage().contains("for orders " + warning));
     }
 
     @Test

@@ -94,7 +94,10 @@ public final class BrokerExplanation {
             } else {
                 ReplicaPlacement placement =
                         new ReplicaPlacement(image, brokers, image.partitionAt(resource.slotOf(0)));
-                reasons.add(Sentences.begin(placement.share(broker.id())) + ".");
+                String share = Sentences.begin(placement.share(broker.id())) + ".";
+                if (!placement.isByLoad() || !reasons.contains(share)) { // a total is the same for each resource
+                    reasons.add(share);
+                }
             }
         }
     }

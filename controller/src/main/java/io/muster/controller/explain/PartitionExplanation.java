@@ -148,8 +148,10 @@ public final class PartitionExplanation {
                     + "' unpins it.";
         }
         if (IntStream.range(0, brokers.size()).map(brokers::id).noneMatch(placement::isOutsideShare)) {
-            return "It does not move: all brokers have their fair share of "
-                    + state.resource().name() + ".";
+            return placement.isByLoad()
+                    ? "It does not move: that would not improve the balance of the reported load enough."
+                    : "It does not move: all brokers have their fair share of "
+                            + state.resource().name() + ".";
         }
         if (reasons.needs().isBalancePaused()) {
             return "Balance is paused by an operator; 'muster balance resume' resumes it.";

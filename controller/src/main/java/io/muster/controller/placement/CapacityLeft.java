@@ -18,7 +18,7 @@ final class CapacityLeft {
      * A broker that heavier partitions fill keeps this part of its capacity. So it gets no lighter one, except what no other broker can
      * hold.
      */
-    private static final double LEAST = 1e-14;
+    static final double LEAST = 1e-14;
 
     private final BrokerIndex brokers;
     /** Load of heavier partitions, by broker; the unit is a normal replica. */
@@ -34,8 +34,12 @@ final class CapacityLeft {
         this.left = load;
     }
 
-    /** The capacity that new partitions are shared out by. Of resources that cannot be heavier, only the total is read. */
+    /** The capacity that new partitions are shared out by. Without reported loads, only heavier resources are read. */
     static double[] forNew(MetadataImage image, BrokerIndex brokers, PartitionGroup group, boolean[] counted) {
+        ClusterLoads loads = ClusterLoads.of(image, image::partitionAt, brokers);
+        if (loads != null) {
+            return loads.held().roomFor(group.load() / ClusterLoads.UNIT, counted);
+        }
         Set<Resource> read = PartitionGroup.possiblyHeavier(image, group.resource());
         image.resource(group.resource().id()).ifPresent(read::add);
         long otherWeight = image.resourceIndex().weight()
@@ -75,13 +79,8 @@ final class CapacityLeft {
 
     /** The next partitions are lighter than these. */
     void take(PartitionGroup group, int[] replicas) {
-        take(group, replicas, group.load());
-    }
-
-    /** @param load of the whole group */
-    void take(PartitionGroup group, int[] replicas, double load) {
         isUntouched = false;
-        left -= load;
+        left -= group.load();
         for (int b = 0; b < taken.length; b++) {
             taken[b] += group.load(replicas[b]);
         }
@@ -112,7 +111,7 @@ final class CapacityLeft {
      * As {@link #share(boolean[])}, but a broker without room for half a partition counts as full if the others have room for the group.
      * Otherwise its small share would be rounded up to a whole heavy partition.
      *
-     * @param partitionLoad of one replica or leadership
+     * @param partitionLoad of one replica
      */
     double[] share(boolean[] counted, double partitionLoad, double groupLoad) {
         double[] capacity = share(counted);

@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses destinations, and evens out a cluster: each {@linkplain PartitionGroup group}, heaviest first, and then the totals of the groups of
- * one weight. It counts the moves in progress as done. Each step reduces what is outside the fair shares, so repeated planning ends
- * (invariants 9 and 10). It omits co-located partitions. Not thread-safe; lives for one decision.
+ * one weight. If any load is reported, the {@link LoadBalancer} evens it out instead. It counts the moves in progress as done. Each step
+ * reduces what is outside the fair shares, so repeated planning ends (invariants 9 and 10). It omits co-located partitions. Not
+ * thread-safe; lives for one decision.
  */
 public final class ClusterPlan {
     private final BrokerIndex brokers;
@@ -27,7 +28,7 @@ public final class ClusterPlan {
     private final List<ReplicaMoves> pools = new ArrayList<>();
     private final MoveBudget budget;
     private final Proposals proposals;
-    private final boolean hasLoads;
+    private final @Nullable ClusterLoads loads;
     /** A plan reorders as many partitions as can be handed over at once, within bounds that keep it short. */
     private int reordersLeft;
     /** Many resources have the same shares as the one before. */
@@ -59,7 +60,7 @@ public final class ClusterPlan {
         this.budget = budget;
         this.reordersLeft = Math.min(Math.max(budget.limit(), 1_000), 10_000);
         this.proposals = proposals;
-        this.hasLoads = !image.sets().loads().isEmpty();
+        this.loads = ClusterLoads.of(image, current, brokers);
         this.separation = new Separation(image);
         TreeMap<Long, List<ReplicaTable>> byWeight = new TreeMap<>(Comparator.reverseOrder());
         Map<Long, List<ReplicaTable>> parts = new HashMap<>();
@@ -104,7 +105,7 @@ public final class ClusterPlan {
         if (shares == null || !shares.areOf(left, counted, table.partitions(), table.width())) {
             shares = new FairShares(brokers, left, counted, table.partitions(), table.width());
         }
-        ReplicaMoves moves = new ReplicaMoves(table, shares, sink());
+        ReplicaMoves moves = new ReplicaMoves(table, shares, sink(), loads);
         (table.group().isPool() ? pools : byResource.computeIfAbsent(resource.id(), id -> new ArrayList<>(1)))
                 .add(moves);
         return moves;
@@ -140,7 +141,11 @@ public final class ClusterPlan {
                     freezeNeighbours(table.resource().id(), table.group().number(partition));
                 }
                 int source = from == ReplicaMoves.NOBODY ? PartitionState.NONE : brokers.id(from);
-                return proposals.move(table.group().slot(partition), source, brokers.id(to));
+                boolean hasStarted = proposals.move(table.group().slot(partition), source, brokers.id(to));
+                if (loads != null) {
+                    loads.move(table, partition, from, to, hasStarted);
+                }
+                return hasStarted;
             }
         };
     }
@@ -194,12 +199,17 @@ public final class ClusterPlan {
         }
         int to =
                 RedirectOrder.choose(state, brokers, isWanted -> place.moves.redirect(place.partition, from, isWanted));
+        if (to >= 0 && loads != null) {
+            loads.move(place.moves.table(), place.partition, from, to, false);
+        }
         return to < 0 ? PartitionState.NONE : brokers.id(to);
     }
 
-    /** Plans the moves off leaving brokers that keep the others within their shares. */
+    /** Plans the moves off leaving brokers that keep the others within their shares. By load, {@link #move} plans each one. */
     public void drain() {
-        groups.forEach(same -> same.forEach(ReplicaMoves::drain));
+        if (loads == null) {
+            groups.forEach(same -> same.forEach(ReplicaMoves::drain));
+        }
     }
 
     /** Plans the moves that required tags and separation call for. */
@@ -240,33 +250,45 @@ public final class ClusterPlan {
 
     /** Plans replica moves, then orders. */
     public void even() {
-        LeaderShares leaders = new LeaderShares(brokers, groups, hasLoads);
+        if (loads != null) {
+            evenByLoad(loads);
+            return;
+        }
         for (List<ReplicaMoves> same : groups) {
             if (brokers.versions().rollout().isActive()) {
-                same.forEach(each -> evenInRollout(each, leaders));
+                same.forEach(this::evenInRollout);
             } else {
-                even(same, leaders);
+                even(same);
             }
-            same.forEach(each -> leaders.take(each.table()));
         }
     }
 
+    private void evenByLoad(ClusterLoads reported) {
+        List<ReplicaMoves> all = groups.stream().flatMap(List::stream).toList();
+        all.forEach(ReplicaMoves::spreadOverRacks);
+        new LoadBalancer(brokers, reported, all, proposals::hasRoom, this::reorder, reordersLeft).even();
+    }
+
     /** Racks are restored as at any other time. */
-    private void evenInRollout(ReplicaMoves group, LeaderShares leaders) {
+    private void evenInRollout(ReplicaMoves group) {
         group.spreadOverRacks();
         group.evenInRollout();
-        leaders.orderOf(group).evenInRollout(reordersLeft).forEach(p -> reorder(group.table(), p));
+        orderOf(group).evenInRollout(reordersLeft).forEach(p -> reorder(group.table(), p));
+    }
+
+    private static LeaderOrder orderOf(ReplicaMoves group) {
+        return new LeaderOrder(group.table(), group.fairShares());
     }
 
     /** Of one weight. */
-    private void even(List<ReplicaMoves> same, LeaderShares leaders) {
+    private void even(List<ReplicaMoves> same) {
         for (ReplicaMoves each : same) {
             each.spreadOverRacks();
             each.even();
         }
         LeaderOrder[] orders = new LeaderOrder[same.size()];
         for (int i = 0; i < orders.length; i++) {
-            orders[i] = leaders.orderOf(same.get(i));
+            orders[i] = orderOf(same.get(i));
         }
         TotalEvenness totals = new TotalEvenness(brokers, same, orders);
         if (same.size() > 1) {

@@ -33,13 +33,8 @@ public final class LeaderOrder {
 
     /** Each broker leads in proportion to its share of the replicas. */
     public LeaderOrder(ReplicaTable table, FairShares fairShares) {
-        this(table, proportionalShares(table, fairShares));
-    }
-
-    /** @param shares by broker, how many partitions are to prefer it */
-    LeaderOrder(ReplicaTable table, double[] shares) {
         this.table = table;
-        this.shares = shares;
+        this.shares = proportionalShares(table, fairShares);
         this.brokerCount = table.brokers().size();
         this.floor = new int[brokerCount];
         this.ceil = new int[brokerCount];

@@ -1,7 +1,6 @@
 package io.muster.controller.placement;
 
 import io.muster.metadata.image.MetadataImage;
-import io.muster.metadata.image.PartitionLoads;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.resource.LoadSteps;
 import io.muster.metadata.image.resource.Resource;
@@ -9,10 +8,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.PrimitiveIterator;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -20,9 +17,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Partitions of one resource that are equally heavy. They are shared out together, apart from heavier and lighter ones. Most resources
- * are one group. Co-located partitions are in no group: they go with their anchors, and make these heavier. Many small
- * resources together form one group, a {@linkplain ResourcePools pool}. Immutable.
+ * Partitions of one resource that are equally heavy, apart from {@linkplain ClusterLoads reported loads}. They are shared out
+ * together. Most resources are one group. Co-located partitions are in no group: they go with their anchors, and make these heavier. Many
+ * small resources together form one group, a {@linkplain ResourcePools pool}. Immutable.
  */
 final class PartitionGroup {
     private final Resource resource;
@@ -44,9 +41,8 @@ final class PartitionGroup {
         this.numbers = numbers;
     }
 
-    /** A resource whose partitions are all normal. */
     static PartitionGroup whole(Resource resource) {
-        return new PartitionGroup(resource, weight(resource, LoadSteps.NORMAL), null);
+        return new PartitionGroup(resource, weight(resource), null);
     }
 
     static PartitionGroup single(PartitionState state) {
@@ -62,12 +58,11 @@ final class PartitionGroup {
             }
         }
         Resource first = resources.get(0);
-        return new PartitionGroup(
-                first, weight(first, LoadSteps.NORMAL), null, slots.stream().toArray());
+        return new PartitionGroup(first, weight(first), null, slots.stream().toArray());
     }
 
-    private static long weight(Resource resource, int load) {
-        return (long) resource.policy().weight() * load;
+    private static long weight(Resource resource) {
+        return (long) resource.policy().weight() * LoadSteps.NORMAL;
     }
 
     /** All partitions of an image that are placed on their own, in the order of their resources. */
@@ -91,17 +86,15 @@ final class PartitionGroup {
             found.add(follower);
             image.resource(follower.affinity().colocatedWith()).ifPresent(found::add);
         }
-        unusual(image).keySet().forEach(id -> image.resource(id).ifPresent(found::add));
         return found;
     }
 
     /**
      * The groups of some resources.
      *
-     * @param isPooled is offered each resource whose partitions are all normal; true leaves it out
+     * @param isPooled is offered each resource that none is co-located with; true leaves it out
      */
     static List<PartitionGroup> of(MetadataImage image, Iterable<Resource> resources, Predicate<Resource> isPooled) {
-        Map<Long, TreeMap<Integer, BitSet>> unusual = unusual(image);
         Map<Long, List<Resource>> followers = Colocation.followers(image);
         List<PartitionGroup> groups = new ArrayList<>();
         for (Resource resource : resources) {
@@ -109,45 +102,29 @@ final class PartitionGroup {
                 continue;
             }
             if (followers.containsKey(resource.id())) {
-                groups.addAll(anchors(image, resource, followers.get(resource.id())));
-                continue;
+                groups.addAll(anchors(resource, followers.get(resource.id())));
+            } else if (!isPooled.test(resource)) {
+                groups.add(whole(resource));
             }
-            TreeMap<Integer, BitSet> byLoad = unusual.get(resource.id());
-            if (byLoad == null) {
-                if (!isPooled.test(resource)) {
-                    groups.add(whole(resource));
-                }
-                continue;
-            }
-            BitSet normal = new BitSet();
-            normal.set(0, resource.partitions());
-            byLoad.values().forEach(normal::andNot);
-            byLoad.put(LoadSteps.NORMAL, normal);
-            byLoad.forEach((load, numbers) -> {
-                if (!numbers.isEmpty()) {
-                    groups.add(new PartitionGroup(
-                            resource, weight(resource, load), numbers.stream().toArray()));
-                }
-            });
         }
         return groups;
     }
 
     /** The partitions of a resource with all that go with them. */
-    private static List<PartitionGroup> anchors(MetadataImage image, Resource resource, List<Resource> followers) {
-        PartitionLoads loads = image.sets().loads();
-        if (areAlike(loads, resource, followers)) {
-            long weight = weight(resource, LoadSteps.NORMAL);
+    private static List<PartitionGroup> anchors(Resource resource, List<Resource> followers) {
+        if (resource.partitions() > 0
+                && followers.stream().allMatch(follower -> follower.partitions() >= resource.partitions())) {
+            long weight = weight(resource);
             for (Resource follower : followers) {
-                weight += weight(follower, LoadSteps.NORMAL);
+                weight += weight(follower);
             }
             return List.of(new PartitionGroup(resource, weight, null));
         }
         TreeMap<Long, BitSet> byWeight = new TreeMap<>();
         for (int p = 0; p < resource.partitions(); p++) {
-            long weight = weight(resource, loads.of(resource.slotOf(p)));
+            long weight = weight(resource);
             for (Resource follower : followers) {
-                weight += p < follower.partitions() ? weight(follower, loads.of(follower.slotOf(p))) : 0;
+                weight += p < follower.partitions() ? weight(follower) : 0;
             }
             byWeight.computeIfAbsent(weight, each -> new BitSet()).set(p);
         }
@@ -155,31 +132,6 @@ final class PartitionGroup {
         byWeight.forEach((weight, numbers) -> groups.add(new PartitionGroup(
                 resource, weight, byWeight.size() == 1 ? null : numbers.stream().toArray())));
         return groups;
-    }
-
-    /** True if each partition is a normal one, and all followers have one that goes with it: so it is mostly. */
-    private static boolean areAlike(PartitionLoads loads, Resource resource, List<Resource> followers) {
-        return resource.partitions() > 0
-                && loads.countIn(resource) == 0
-                && followers.stream()
-                        .allMatch(follower ->
-                                follower.partitions() >= resource.partitions() && loads.countIn(follower) == 0);
-    }
-
-    /** By resource and load, the partitions that are not normal. */
-    private static Map<Long, TreeMap<Integer, BitSet>> unusual(MetadataImage image) {
-        PartitionLoads loads = image.sets().loads();
-        Map<Long, TreeMap<Integer, BitSet>> unusual = new HashMap<>();
-        for (int load : loads.steps()) {
-            PrimitiveIterator.OfInt slots = loads.slots(load);
-            while (slots.hasNext()) {
-                PartitionState state = image.partitionAt(slots.nextInt());
-                unusual.computeIfAbsent(state.resource().id(), id -> new TreeMap<>())
-                        .computeIfAbsent(load, step -> new BitSet())
-                        .set(state.partition());
-            }
-        }
-        return unusual;
     }
 
     Resource resource() {

@@ -25,6 +25,7 @@ final class ReplicaMoves {
     private final ReplicaTable table;
     private final FairShares fairShares;
     private final MoveSink sink;
+    private final @Nullable ClusterLoads loads;
     private int @Nullable [][] byBroker;
     private long looks;
 
@@ -41,6 +42,12 @@ final class ReplicaMoves {
     }
 
     ReplicaMoves(ReplicaTable table, FairShares fairShares, MoveSink sink) {
+        this(table, fairShares, sink, null);
+    }
+
+    /** @param loads if present, a replica that must move goes to the broker with the least load, whatever the fair shares */
+    ReplicaMoves(ReplicaTable table, FairShares fairShares, MoveSink sink, @Nullable ClusterLoads loads) {
+        this.loads = loads;
         this.table = table;
         this.fairShares = fairShares;
         this.sink = sink;
@@ -93,8 +100,10 @@ final class ReplicaMoves {
     }
 
     private void moveOff(IntPredicate isMisplaced) {
-        run(isMisplaced, this::isUnder, false);
-        run(isMisplaced, this::hasRoom, false);
+        if (loads == null) {
+            run(isMisplaced, this::isUnder, false);
+            run(isMisplaced, this::hasRoom, false);
+        }
         for (int b = 0; b < table.brokers().size() && sink.hasRoom(); b++) {
             for (int p : isMisplaced.test(b) ? partitionsOf(b) : new int[0]) {
                 int to = sink.hasRoom() && !table.isFrozen(p) ? best(p, b, false) : NOBODY;
@@ -130,7 +139,7 @@ final class ReplicaMoves {
         return mayGet(b) && table.replicas(b) < fairShares.ceil(b);
     }
 
-    private boolean mayGet(int b) {
+    boolean mayGet(int b) {
         return table.brokers().mayReceive(b, table.resource()) && sink.accepts(b);
     }
 
@@ -275,10 +284,12 @@ final class ReplicaMoves {
         return table.inRack(p, from, to) >= fairShares.perRack();
     }
 
-    void move(int p, int from, int to) {
+    /** Returns false if the move must wait. */
+    boolean move(int p, int from, int to) {
         boolean hasStarted = sink.move(table, p, from, to);
         table.move(p, from, to, hasStarted);
         table.freeze(p);
+        return hasStarted;
     }
 
     /** Moves replicas out of racks that hold more of one partition than they have to. */
@@ -416,7 +427,9 @@ final class ReplicaMoves {
         if (versions.isDeparting(from) && versions.prefers(a) != versions.prefers(b)) {
             return versions.prefers(a);
         }
-        int byRatio = Double.compare(fullness(a), fullness(b));
+        int byRatio = loads == null
+                ? Double.compare(fullness(a), fullness(b))
+                : loads.compareDestinations(table, p, from, a, b);
         if (byRatio != 0) {
             return byRatio < 0;
         }

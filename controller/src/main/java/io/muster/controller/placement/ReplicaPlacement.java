@@ -4,6 +4,9 @@ import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.resource.Resource;
 import java.util.List;
+import java.util.Locale;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** Says why brokers hold a replica of one partition or do not, by the rules and shares of placement. Not thread-safe. */
 public final class ReplicaPlacement {
@@ -17,11 +20,14 @@ public final class ReplicaPlacement {
     /** With this partition alone. */
     private final ReplicaTable table;
 
+    private final @Nullable ClusterLoads loads;
+
     /** @param partition for a co-located one, its anchor explains where it is */
     public ReplicaPlacement(MetadataImage image, BrokerIndex brokers, PartitionState partition) {
         PartitionState anchor = Colocation.anchor(image, partition);
         this.state = anchor == null ? partition : anchor;
         this.brokers = brokers;
+        this.loads = ClusterLoads.of(image, image::partitionAt, brokers);
         List<PartitionGroup> groups = PartitionGroup.of(image);
         this.group = groups.stream()
                 .filter(each -> each.indexOf(state) >= 0)
@@ -74,6 +80,10 @@ public final class ReplicaPlacement {
     /** "it has 33 replicas of orders, and its fair share is 33 to 34". */
     public String share(int broker) {
         int b = brokers.indexOf(broker);
+        if (loads != null) {
+            return "it leads a load of " + ofShare(loads.led(), b) + ", and its replicas have a load of "
+                    + ofShare(loads.held(), b);
+        }
         int floor = fairShares.floor(b);
         int ceil = fairShares.ceil(b);
         return "it has " + held[b] + (held[b] == 1 ? " replica of " : " replicas of ")
@@ -82,9 +92,35 @@ public final class ReplicaPlacement {
                 + " its fair share is " + floor + (ceil > floor ? " to " + ceil : "");
     }
 
-    /** True if the broker holds more or fewer replicas of the resource than its fair share. */
+    private String ofShare(LoadTotals totals, int b) {
+        return String.format(
+                Locale.ROOT,
+                "%.1f (fair share %.1f)",
+                totals.of(b) * ClusterLoads.UNIT,
+                totals.share(b, fairShares::isCounted) * ClusterLoads.UNIT);
+    }
+
+    /** True if the cluster is balanced by reported loads instead of counts. */
+    public boolean isByLoad() {
+        return loads != null;
+    }
+
+    /**
+     * True if the broker holds more or fewer replicas of the resource than its fair share. By load: if it is so far below a broker of this
+     * partition that it should take its place.
+     */
     public boolean isOutsideShare(int broker) {
         int b = brokers.indexOf(broker);
-        return held[b] < fairShares.floor(b) || held[b] > fairShares.ceil(b);
+        ClusterLoads reported = loads;
+        if (reported == null) {
+            return held[b] < fairShares.floor(b) || held[b] > fairShares.ceil(b);
+        }
+        return fairShares.isCounted(b)
+                && IntStream.range(0, table.width()).anyMatch(i -> {
+                    int from = table.at(0, i);
+                    boolean fits = (i == 0 && table.holds(0, b)) || table.spreads(0, from, b, fairShares.perRack());
+                    LoadTotals totals = i == 0 ? reported.led() : reported.held();
+                    return from >= 0 && fits && totals.isImproved(reported.weight(table, 0), from, b);
+                });
     }
 }

@@ -49,7 +49,7 @@ final class ResourcePools {
         this.handlers = new Handlers(image);
     }
 
-    /** Takes a resource of normal partitions that no affinity concerns; false if it is too large or incomplete. */
+    /** Takes a resource that no affinity concerns; false if it is too large or incomplete. */
     boolean offer(Resource resource) {
         if (resource.partitions() > partitionsMax || !resource.isComplete()) {
             return false;

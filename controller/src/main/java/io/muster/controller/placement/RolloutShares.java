@@ -1,9 +1,9 @@
 package io.muster.controller.placement;
 
-import java.util.function.IntUnaryOperator;
+import java.util.function.IntToDoubleFunction;
 
 /**
- * Limits evenness during a {@link Rollout}, for the replicas or the preferred leaders of one group. Only incoming brokers take. The
+ * Limits evenness during a {@link Rollout}, for replicas or preferred leaders, by count or by load. Only incoming brokers take. The
  * newcomers among them give nothing, and together take no more than their shares: the first one gets the work of the first broker that
  * stops, and each later one waits for that of the next. Not thread-safe.
  */
@@ -11,13 +11,13 @@ final class RolloutShares {
     private final VersionPreference versions;
 
     /** What the newcomers together lack. */
-    private int shortfall;
+    private double shortfall;
 
     /** @param lack by broker, how far it is below its share; negative above it */
-    RolloutShares(BrokerIndex brokers, IntUnaryOperator lack) {
+    RolloutShares(BrokerIndex brokers, IntToDoubleFunction lack) {
         this.versions = brokers.versions();
         for (int b = 0; b < brokers.size(); b++) {
-            shortfall += versions.isNewcomer(b) ? lack.applyAsInt(b) : 0;
+            shortfall += versions.isNewcomer(b) ? lack.applyAsDouble(b) : 0;
         }
     }
 
@@ -26,10 +26,18 @@ final class RolloutShares {
     }
 
     boolean mayTake(int b) {
-        return versions.isNewcomer(b) ? shortfall > 0 : versions.isIncoming(b);
+        return mayTake(b, 1);
+    }
+
+    boolean mayTake(int b, long amount) {
+        return versions.isNewcomer(b) ? shortfall >= amount : versions.isIncoming(b);
     }
 
     void onTaken(int b) {
-        shortfall -= versions.isNewcomer(b) ? 1 : 0;
+        onTaken(b, 1);
+    }
+
+    void onTaken(int b, long amount) {
+        shortfall -= versions.isNewcomer(b) ? amount : 0;
     }
 }

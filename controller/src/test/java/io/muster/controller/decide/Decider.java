@@ -3,6 +3,7 @@ package io.muster.controller.decide;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.controller.decide.balance.Balance;
+import io.muster.controller.decide.balance.ReportLoads;
 import io.muster.controller.decide.cluster.Bootstrap;
 import io.muster.controller.decide.handover.ExpiredLease;
 import io.muster.controller.decide.handover.ReportReady;
@@ -29,11 +30,13 @@ import io.muster.metadata.image.ImageWriter;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.image.resource.LoadSteps;
 import io.muster.metadata.image.resource.Resource;
 import io.muster.metadata.record.LogCodec;
 import io.muster.rpc.v1.ChangeOperationRequest;
 import io.muster.rpc.v1.CreateResourceReply;
 import io.muster.rpc.v1.CreateResourceRequest;
+import io.muster.rpc.v1.LoadReport;
 import io.muster.rpc.v1.OperationAction;
 import io.muster.rpc.v1.PartitionRefs;
 import io.muster.rpc.v1.Registration;
@@ -43,6 +46,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -282,6 +286,19 @@ public final class Decider {
                 .setPartitions(partitions)
                 .setReplicas(replicas)
                 .build()));
+    }
+
+    /** The leader of each partition reports the load that {@code load} gives for its state, in hundredths. */
+    public void reportLoads(ToIntFunction<PartitionState> load) {
+        for (PartitionState state : partitions()) {
+            LoadReport report = LoadReport.newBuilder()
+                    .setLoad(LoadSteps.nearest(load.applyAsInt(state)))
+                    .setPartitions(PartitionRefs.newBuilder()
+                            .setResourceId(state.resource().id())
+                            .addPartitions(state.partition()))
+                    .build();
+            run(new ReportLoads(state.leader(), epoch(state.leader()), List.of(report)));
+        }
     }
 
     public PartitionState partition(String resource, int partition) {

@@ -4,24 +4,36 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.balance.ReportLoads;
+import io.muster.controller.decide.cluster.Bootstrap;
+import io.muster.controller.decide.operation.StartOperation;
 import io.muster.controller.decide.resource.CreateResource;
 import io.muster.controller.decide.resource.DeleteResource;
+import io.muster.controller.explain.PartitionExplanation;
 import io.muster.log.v1.CauseKind;
-import io.muster.metadata.image.MetadataImage;
+import io.muster.log.v1.OperationKind;
+import io.muster.log.v1.PartitionLoadRecord;
 import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.resource.LoadSteps;
 import io.muster.metadata.image.resource.Resource;
+import io.muster.metadata.record.Feature;
 import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.DeleteResourceRequest;
 import io.muster.rpc.v1.LoadReport;
 import io.muster.rpc.v1.PartitionRefs;
+import io.muster.rpc.v1.StartOperationRequest;
 import java.util.Arrays;
 import java.util.List;
+import java.util.PrimitiveIterator;
+import java.util.Random;
+import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Partitions that applications call heavy or light. */
 class LoadsTest {
@@ -38,14 +50,39 @@ class LoadsTest {
         return decider.image().resource("orders").orElseThrow();
     }
 
-    /** The leader of each partition says how heavy it is. */
     private void report(IntUnaryOperator load) {
-        Resource resource = decider.image().resource("orders").orElseThrow();
-        for (int p = 0; p < resource.partitions(); p++) {
-            int leader = decider.image().partitionAt(resource.slotOf(p)).leader();
-            long epoch = decider.image().broker(leader).orElseThrow().epoch();
-            decider.run(new ReportLoads(leader, epoch, List.of(report(resource.id(), p, load.applyAsInt(p)))));
-        }
+        decider.reportLoads(state -> load.applyAsInt(state.partition()));
+    }
+
+    /** The first partitions that broker 1 leads get these loads, and all others are normal. */
+    private void reportOnFirst(int... loads) {
+        PrimitiveIterator.OfInt next = Arrays.stream(loads).iterator();
+        decider.reportLoads(state -> state.leader() == 1 && next.hasNext() ? next.nextInt() : LoadSteps.NORMAL);
+    }
+
+    private int loadOf(PartitionState state) {
+        return decider.image().sets().loads().of(state.slot());
+    }
+
+    /** Of each unfenced broker, in normal partitions. */
+    private double[] totals(BiPredicate<PartitionState, Integer> counts) {
+        return decider.image()
+                .brokerStream()
+                .filter(Broker::isUnfenced)
+                .mapToDouble(broker -> decider.partitions().stream()
+                        .filter(state -> counts.test(state, broker.id()))
+                        .mapToDouble(state -> loadOf(state) / 100.0)
+                        .sum())
+                .toArray();
+    }
+
+    private double[] led() {
+        return totals((state, id) -> state.leader() == id);
+    }
+
+    private static double mostOverMean(double[] totals) {
+        return Arrays.stream(totals).max().orElseThrow()
+                / Arrays.stream(totals).average().orElseThrow();
     }
 
     private static LoadReport report(long resource, int partition, int load) {
@@ -56,47 +93,25 @@ class LoadsTest {
                 .build();
     }
 
-    private double[] loads() {
-        MetadataImage image = decider.image();
-        double[] loads = new double[BROKERS];
-        for (PartitionGroup group : PartitionGroup.of(image)) {
-            for (int i = 0; i < group.size(); i++) {
-                PartitionState state = image.partitionAt(group.slot(i));
-                for (int r = 0; r < state.replicaCount(); r++) {
-                    loads[state.replica(r) - 1] += group.load(1);
-                }
-            }
-        }
-        return loads;
-    }
-
     private double mostOverMean() {
-        double[] loads = loads();
-        return Arrays.stream(loads).max().orElseThrow()
-                / Arrays.stream(loads).average().orElseThrow();
+        return mostOverMean(totals(PartitionState::hasReplica));
     }
 
     @Test
     void aFewHeavyPartitionsAreEvenedOutWithManyLightOnes() {
         create(60, 2);
-        report(p -> LoadSteps.next(LoadSteps.NORMAL, 1300.0 / (p + 1)));
+        report(p -> 1300 / (p + 1));
         assertThat(mostOverMean()).isGreaterThan(1.2);
         decider.settle();
-        assertThat(mostOverMean()).isLessThan(1.03);
+        assertThat(mostOverMean()).isLessThan(1.1);
+        assertThat(mostOverMean(led())).isLessThan(1.15);
     }
 
     @Test
     void heavyPartitionsOfDifferentStepsDoNotStayTogether() {
-        Resource resource = create(60, 1);
-        int[] heavy = {1600, 800, 400, 200, 1600, 800};
-        int[] loads = new int[60];
-        int next = 0;
-        for (int p = 0; p < loads.length; p++) {
-            boolean isOnFirst = decider.image().partitionAt(resource.slotOf(p)).leader() == 1;
-            loads[p] = isOnFirst && next < heavy.length ? heavy[next++] : LoadSteps.NORMAL;
-        }
-        report(p -> loads[p]);
-        assertThat(loads()[0]).isEqualTo(60);
+        create(60, 1);
+        reportOnFirst(1600, 800, 400, 200, 1600, 800);
+        assertThat(led()[0]).isEqualTo(60);
         decider.settle();
         assertThat(mostOverMean()).isLessThan(1.15);
     }
@@ -104,21 +119,162 @@ class LoadsTest {
     @ParameterizedTest
     @CsvSource({"1, 6400", "2, 6400", "3, 6400", "1, 1600", "2, 1600", "3, 1600"})
     void theHottestPartitionsGetDifferentLeaders(int replicas, int hottest) {
-        Resource resource = create(60, replicas);
-        int[] loads = new int[60];
-        int next = hottest;
-        for (int p = 0; p < loads.length; p++) {
-            boolean isHot = decider.image().partitionAt(resource.slotOf(p)).leader() == 1 && next > LoadSteps.NORMAL;
-            loads[p] = isHot ? next : LoadSteps.NORMAL;
-            next /= isHot ? 2 : 1;
-        }
-        report(p -> loads[p]);
+        create(60, replicas);
+        reportOnFirst(IntStream.iterate(hottest, load -> load > LoadSteps.NORMAL, load -> load / 2)
+                .toArray());
         decider.settle();
 
-        int[] led = new int[BROKERS];
-        decider.partitions().forEach(state -> led[state.leader() - 1] += loads[state.partition()]);
-        int best = Math.max(hottest, Arrays.stream(led).sum() / BROKERS);
-        assertThat(Arrays.stream(led).max().orElseThrow()).isLessThanOrEqualTo(best * 5 / 4);
+        double best = Math.max(hottest / 100.0, Arrays.stream(led()).sum() / BROKERS);
+        assertThat(Arrays.stream(led()).max().orElseThrow()).isLessThanOrEqualTo(best * 5 / 4);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void nothingMovesWhileTheTotalsAreWithinTheTolerance(int replicas) {
+        create(60, replicas);
+        reportOnFirst(200, 200, 200, 200, 200, 50, 50, 50, 50, 50, 25, 25);
+
+        assertThat(led()).containsExactly(13, 12, 12, 12, 12);
+        assertThat(decider.balance()).isZero();
+        assertThat(new PartitionExplanation(decider.image(), decider.partition("orders", 0), decider.context())
+                        .reply()
+                        .getMovement())
+                .isEqualTo("It does not move: that would not improve the balance of the reported load enough.");
+    }
+
+    @Test
+    void theMostUsefulPartitionMoves() {
+        create(60, 1);
+        PrimitiveIterator.OfInt first = IntStream.of(200, 800).iterator();
+        decider.reportLoads(
+                state -> state.leader() == 1 && first.hasNext() ? first.nextInt() : state.leader() == 2 ? 25 : 100);
+
+        assertThat(decider.balance()).isOne();
+        decider.settle();
+        assertThat(led()).containsExactly(12, 11, 12, 12, 12);
+    }
+
+    @Test
+    void aChangeOfLeaderIsPreferredToACopyAndLasts() {
+        create(60, 3);
+        List<Set<Integer>> before = replicaSets();
+        reportOnFirst(200, 200, 200, 200, 200, 200);
+        decider.settle();
+
+        assertThat(replicaSets()).isEqualTo(before);
+        assertThat(mostOverMean(led())).isLessThan(1.15);
+        assertThat(decider.partitions()).allMatch(state -> state.leader() == state.replica(0));
+    }
+
+    private List<Set<Integer>> replicaSets() {
+        return decider.partitions().stream()
+                .map(state -> Set.copyOf(state.replicaList()))
+                .toList();
+    }
+
+    /** Any other broker would be even fuller with one of them, until it has passed on its light partitions. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 100})
+    void twoLargePartitionsAreSeparatedAlthoughNoBrokerHasRoom(int movesMax) {
+        create(100, 1);
+        decider.limits(movesMax, movesMax);
+        reportOnFirst(1600, 1600);
+        decider.settle();
+
+        assertThat(mostOverMean()).isLessThan(1.12);
+    }
+
+    @Test
+    void aJoinedBrokerGetsItsShareOfAResourceWithoutReports() {
+        create(60, 1);
+        report(p -> 400);
+        decider.create("jobs", 12, 1);
+        decider.join(Decider.record(BROKERS + 1));
+        decider.settle();
+
+        assertThat(mostOverMean()).isLessThan(1.1);
+        assertThat(decider.image()
+                        .work(BROKERS + 1)
+                        .replicasIn(decider.image().resource("jobs").orElseThrow()))
+                .isEqualTo(2);
+    }
+
+    @Test
+    void neitherADrainNorANewResourceAddsToTheBrokerOfAHugePartition() {
+        create(60, 1);
+        reportOnFirst(6400);
+        decider.settle();
+        assertThat(decider.replicas(1)).isOne();
+        decider.onApplied(
+                applied -> assertThat(applied.after().work(1).replicas()).isOne());
+
+        decider.create("jobs", 12, 1);
+        decider.run(new StartOperation(StartOperationRequest.newBuilder()
+                .setKind(OperationKind.DRAIN)
+                .addBrokers(2)
+                .build()));
+        decider.settle();
+
+        assertThat(decider.replicas(2)).isZero();
+    }
+
+    @Test
+    void aNewOwnersAdjacentStepIsNotRecorded() {
+        create(1, 1);
+        List<Integer> recorded = IntStream.of(200, 218, 183, 238, 119, 109, 100)
+                .mapToObj(load -> {
+                    report(p -> load);
+                    return decider.reloaded()
+                            .sets()
+                            .loads()
+                            .of(decider.partition("orders", 0).slot());
+                })
+                .toList();
+
+        assertThat(recorded).containsExactly(200, 200, 200, 238, 119, 119, 100);
+    }
+
+    @Test
+    void belowLevel8OnlyCoarseStepsAreRecorded() {
+        Decider earlier = new Decider();
+        earlier.run(new Bootstrap("cluster-a", 0, Feature.FINE_LOADS.level() - 1, null));
+        earlier.join(Decider.record(1));
+        earlier.create("orders", 1, 1);
+        earlier.reportLoads(state -> 336);
+
+        assertThat(earlier.lastBatch().getRecords(0).getPartitionLoad())
+                .extracting(PartitionLoadRecord::getLoad, PartitionLoadRecord::getFineLoad)
+                .containsExactly(400, 0);
+    }
+
+    /** {@link Decider#settle} fails if it does not end. */
+    @Test
+    void balancingEndsWithAnyRacksCapacitiesAffinitiesAndLimits() {
+        for (int seed = 1; seed <= 40; seed++) {
+            Random random = new Random(seed);
+            Decider cluster = Decider.cluster(0);
+            int racks = random.nextInt(4);
+            for (int id = 1; id <= 7; id++) {
+                cluster.join(
+                        Decider.record(id, racks == 0 ? "" : "r" + id % racks, 50 + 50 * random.nextInt(4), "i" + id));
+            }
+            for (int r = 0; r < 4; r++) {
+                CreateResourceRequest.Builder request = CreateResourceRequest.newBuilder()
+                        .setName("r" + r)
+                        .setPartitions(12)
+                        .setReplicas(r == 0 ? 3 : 1 + random.nextInt(3))
+                        .setWeight(100 << random.nextInt(3));
+                cluster.run(new CreateResource(request.setColocateWith(r == 1 ? "r0" : "")
+                        .setApartFrom(r == 2 ? "r0" : "")
+                        .build()));
+            }
+            cluster.limits(1 + random.nextInt(20), 1 + random.nextInt(4));
+            for (int shift = 0; shift < 3; shift++) {
+                cluster.reportLoads(state -> 3000 / (1 + random.nextInt(60)));
+                assertThat(cluster.settle()).as("seed %d", seed).isLessThan(300);
+                assertThat(cluster.image().sets().notPreferredCount()).isZero();
+            }
+        }
     }
 
     /** The places of a broker that died were given to others at once where it had none of the heavy partitions. */

@@ -79,6 +79,7 @@ final class Cluster implements AutoCloseable {
                             "log.dir",
                             dir.resolve(volumes.getOrDefault(id, VOLUME) + "-" + id)
                                     .toString())
+                    .set("broker.load.interval.ms", "1000")
                     .shutdownHook(false)
                     .onFailure(exit -> failures.add("node " + id + " failed: " + exit.reason()));
             if (id > voters) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.muster.Muster;
+import io.muster.agent.Ownership;
 import io.muster.client.Answers;
 import io.muster.client.restart.RestartReport;
 import io.muster.exit.LeaveResult;
@@ -20,6 +21,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** The columns of the matrix. Each begins with nodes 1 to 3, even and healthy. */
 enum Event {
@@ -39,6 +41,7 @@ enum Event {
         return () -> Answers.await(cluster.admin.setBrokerCordon(Event.SUBJECT, false));
     }),
     MAINTENANCE(Kind.ONE_NODE, Event::maintenance),
+    HOT_PARTITION(Kind.ONE_NODE, Event::heatOnePartition),
     RESTART_RUN(Kind.NODE_BY_NODE, cluster -> {
         RestartReport report = cluster.restartRun();
         assertThat(report.end()).as(report.reason()).isEqualTo(RestartReport.End.DONE);
@@ -94,6 +97,23 @@ enum Event {
 
     private static void leave(Muster member) {
         assertThat(member.leave(Cluster.TIMEOUT)).isEqualTo(new LeaveResult(true, List.of()));
+    }
+
+    /** One partition becomes as heavy as all that its node leads, so the node must give up at least a third of them. */
+    private static Runnable heatOnePartition(Cluster cluster) {
+        Ledger ledger = cluster.applications.get(0).ledger;
+        Ownership hot = ledger.owners().values().stream()
+                .filter(owner -> owner.nodeId() == SUBJECT)
+                .findFirst()
+                .orElseThrow();
+        Supplier<Long> led = () -> cluster.applications.stream()
+                .flatMap(application -> application.ledger.owners().values().stream())
+                .filter(owner -> owner.nodeId() == SUBJECT)
+                .count();
+        long before = led.get();
+        hot.reportLoad(before);
+        await().atMost(Cluster.TIMEOUT).until(led::get, count -> count <= before * 2 / 3);
+        return () -> hot.reportLoad(1);
     }
 
     private static Runnable maintenance(Cluster cluster) {

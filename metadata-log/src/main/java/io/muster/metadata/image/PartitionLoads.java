@@ -4,12 +4,10 @@ import static io.muster.metadata.image.InvariantViolation.check;
 
 import io.muster.log.v1.PartitionLoadRecord;
 import io.muster.metadata.image.resource.LoadSteps;
-import io.muster.metadata.image.resource.Resource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.PrimitiveIterator;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.roaringbitmap.PeekableIntIterator;
@@ -44,33 +42,26 @@ public final class PartitionLoads {
         return LoadSteps.NORMAL;
     }
 
-    /** The loads other than normal that occur, lightest first. */
-    public Iterable<Integer> steps() {
-        return slots.keySet();
-    }
-
-    /** The slots with such a load, in order. */
-    public PrimitiveIterator.OfInt slots(int load) {
-        return new BrokerWork.SlotIterator(
-                slots.getOrDefault(load, new RoaringBitmap()).getIntIterator());
-    }
-
-    /** The slots of a resource with a load other than normal. */
-    public int countIn(Resource resource) {
-        return slots.values().stream()
-                .mapToInt(each -> PartitionSets.count(each, resource))
-                .sum();
+    /** The loads of the first {@code size} slots, which must include all used ones. Faster than {@link #of} for each. */
+    public int[] bySlot(int size) {
+        int[] loads = new int[size];
+        Arrays.fill(loads, LoadSteps.NORMAL);
+        slots.forEach((load, each) -> each.forEach((int slot) -> loads[slot] = load));
+        return loads;
     }
 
     /** What {@code record} says counts from now on. */
     PartitionLoads with(PartitionLoadRecord record) {
-        check(LoadSteps.isStep(record.getLoad()), "a partition load of %d is not a valid load step", record.getLoad());
+        int load = load(record);
+        check(
+                LoadSteps.isStep(load) && LoadSteps.nearestCoarse(load) == record.getLoad(),
+                "a partition load of %d is not a valid load step",
+                load);
         RoaringBitmap changed = new RoaringBitmap();
         slots(record).forEach(changed::add);
         TreeMap<Integer, RoaringBitmap> next = without(changed).slots;
-        if (record.getLoad() != LoadSteps.NORMAL && !changed.isEmpty()) {
-            next = new TreeMap<>(next);
-            next.merge(record.getLoad(), changed, (a, b) -> RoaringBitmap.or(a, b));
+        if (load != LoadSteps.NORMAL && !changed.isEmpty()) {
+            next.merge(load, changed, (a, b) -> RoaringBitmap.or(a, b));
         }
         return new PartitionLoads(next);
     }
@@ -79,7 +70,7 @@ public final class PartitionLoads {
     PartitionLoads without(RoaringBitmap gone) {
         TreeMap<Integer, RoaringBitmap> next = new TreeMap<>();
         slots.forEach((load, each) -> {
-            RoaringBitmap rest = RoaringBitmap.andNot(each, gone);
+            RoaringBitmap rest = RoaringBitmap.intersects(each, gone) ? RoaringBitmap.andNot(each, gone) : each;
             if (!rest.isEmpty()) {
                 next.put(load, rest);
             }
@@ -94,6 +85,11 @@ public final class PartitionLoads {
         return records;
     }
 
+    /** The step that a record gives its partitions. */
+    public static int load(PartitionLoadRecord record) {
+        return record.getFineLoad() != 0 ? record.getFineLoad() : record.getLoad();
+    }
+
     /** The slots that a record is about, in order. */
     public static IntStream slots(PartitionLoadRecord record) {
         int[] slots =
@@ -104,7 +100,9 @@ public final class PartitionLoads {
 
     /** The partitions at these slots have this load. */
     public static PartitionLoadRecord record(int load, RoaringBitmap slots) {
-        PartitionLoadRecord.Builder record = PartitionLoadRecord.newBuilder().setLoad(load);
+        int coarse = LoadSteps.nearestCoarse(load);
+        PartitionLoadRecord.Builder record =
+                PartitionLoadRecord.newBuilder().setLoad(coarse).setFineLoad(load == coarse ? 0 : load);
         int previous = 0;
         PeekableIntIterator next = slots.getIntIterator();
         while (next.hasNext()) {

@@ -153,13 +153,21 @@ enum DownStep {
         }
     },
 
-    /** Checkpoints do not affect routes. */
+    /** Checkpoints do not affect routes. A load keeps only its coarse step. */
     FROM_8 {
         @Override
-        void record(Record.Builder record) {}
+        void record(Record.Builder record) {
+            if (record.hasPartitionLoad()) {
+                record.getPartitionLoadBuilder().clearFineLoad();
+            }
+        }
 
         @Override
-        void chunk(SnapshotChunk.Builder chunk) {}
+        void chunk(SnapshotChunk.Builder chunk) {
+            if (chunk.hasPartitionLoad()) {
+                chunk.getPartitionLoadBuilder().clearFineLoad();
+            }
+        }
     };
 
     static DownStep from(int level) {

@@ -34,6 +34,7 @@ public enum Feature {
     HANDLED_RESOURCES(7, "a broker gets only the resources that it handles (Muster.Builder.handles)"),
     CALL_TIMEOUTS(
             7, "a resource can have its own timeouts for lead and prepare ('muster resources alter --lead-timeout')"),
+    FINE_LOADS(8, "reported loads are recorded in steps of 9 % instead of powers of two (Ownership.reportLoad)"),
     CHECKPOINTS(8, "the owner of a partition can save a checkpoint for its successor (Ownership.saveCheckpoint)");
 
     private final int level;

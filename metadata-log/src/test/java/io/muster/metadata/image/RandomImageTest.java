@@ -146,7 +146,7 @@ class RandomImageTest {
             }
         }
         return Record.newBuilder()
-                .setPartitionLoad(PartitionLoads.record(LoadSteps.next(1, 25 << random.nextInt(4)), slots))
+                .setPartitionLoad(PartitionLoads.record(LoadSteps.nearest(50 * random.nextInt(4)), slots))
                 .build();
     }
 
@@ -275,11 +275,12 @@ class RandomImageTest {
 
     private static void checkIndexes(MetadataImage image) {
         Map<Integer, PartitionState> all = scan(image);
-        for (int load : image.sets().loads().steps()) {
-            image.sets().loads().slots(load).forEachRemaining((int slot) -> {
+        int[] loads = image.sets().loads().bySlot(image.tableSize());
+        for (int slot = 0; slot < loads.length; slot++) {
+            assertThat(image.sets().loads().of(slot)).isEqualTo(loads[slot]);
+            if (loads[slot] != LoadSteps.NORMAL) {
                 assertThat(all).as("only partitions have a load").containsKey(slot);
-                assertThat(image.sets().loads().of(slot)).isEqualTo(load);
-            });
+            }
         }
         assertThat(image.partitionCount()).isEqualTo(all.size());
         for (int slot = 0; slot < image.tableSize(); slot++) {

@@ -11,9 +11,14 @@ import io.muster.log.v1.BrokerVersion;
 import io.muster.log.v1.FormatLevelRecord;
 import io.muster.log.v1.NodeIdRecord;
 import io.muster.log.v1.PartitionChangesRecord;
+import io.muster.log.v1.PartitionLoadRecord;
 import io.muster.log.v1.Record;
 import io.muster.log.v1.SnapshotHeader;
+import io.muster.metadata.image.PartitionLoads;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.roaringbitmap.RoaringBitmap;
 
 /** The rules that the schemas do not show. {@code DownConversionTest} checks each field. */
 class DownConverterTest {
@@ -48,6 +53,18 @@ class DownConverterTest {
 
         assertThat(DownConverter.to(5).convert(batch(requested)))
                 .isEqualTo(batch(Record.newBuilder().setBrokerState(plain)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"27, 25", "119, 100", "336, 400", "800, 800", "5869, 6400"})
+    void aLoadBecomesTheNearestCoarseStepBelowLevel8(int load, int coarse) {
+        Record.Builder fine =
+                Record.newBuilder().setPartitionLoad(PartitionLoads.record(load, RoaringBitmap.bitmapOf(3)));
+
+        assertThat(DownConverter.to(7).convert(batch(fine)))
+                .isEqualTo(batch(Record.newBuilder()
+                        .setPartitionLoad(
+                                PartitionLoadRecord.newBuilder().setLoad(coarse).addSlotDeltas(3))));
     }
 
     @Test

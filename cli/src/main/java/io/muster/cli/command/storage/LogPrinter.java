@@ -176,7 +176,7 @@ abstract class LogPrinter implements Consumer<Item>, AutoCloseable {
             PartitionLoads.slots(record)
                     .forEach(slot -> out.println(
                             "    " + applied.after().partitionAt(slot).name() + "  load " + before.of(slot) + " -> "
-                                    + record.getLoad()));
+                                    + PartitionLoads.load(record)));
         }
 
         private void resource(Resource resource) {

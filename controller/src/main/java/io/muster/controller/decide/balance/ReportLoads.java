@@ -12,6 +12,7 @@ import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionLoads;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.resource.LoadSteps;
+import io.muster.metadata.record.Feature;
 import io.muster.rpc.v1.LoadReport;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +22,9 @@ import org.roaringbitmap.RoaringBitmap;
 /**
  * Partitions became heavier or lighter, as the application says that leads them. Balance evens out the load later. What the broker does
  * not lead, and what is no {@linkplain LoadSteps step}, is passed over. True if something changed.
+ *
+ * <p>Brokers apply the hysteresis, but a new owner does not know the recorded step. So a report of an adjacent step changes nothing, unless
+ * it makes the partition a normal one.
  *
  * @param id the broker
  * @param epoch its epoch
@@ -46,6 +50,9 @@ public record ReportLoads(int id, long epoch, List<LoadReport> loads) implements
             if (!LoadSteps.isStep(report.getLoad())) {
                 continue;
             }
+            int step = Feature.FINE_LOADS.isIn(image.formatLevel())
+                    ? report.getLoad()
+                    : LoadSteps.nearestCoarse(report.getLoad());
             for (int p : report.getPartitions().getPartitionsList()) {
                 PartitionState state = image.partition(report.getPartitions().getResourceId(), p)
                         .orElse(null);
@@ -53,11 +60,10 @@ public record ReportLoads(int id, long epoch, List<LoadReport> loads) implements
                     continue;
                 }
                 int before = image.sets().loads().of(state.slot());
-                if (before != report.getLoad()) {
-                    changed.computeIfAbsent(report.getLoad(), load -> new RoaringBitmap())
-                            .add(state.slot());
-                    heavier += before < report.getLoad() ? 1 : 0;
-                    lighter += before > report.getLoad() ? 1 : 0;
+                if (step == LoadSteps.NORMAL ? before != step : !LoadSteps.areAdjacent(before, step)) {
+                    changed.computeIfAbsent(step, load -> new RoaringBitmap()).add(state.slot());
+                    heavier += before < step ? 1 : 0;
+                    lighter += before > step ? 1 : 0;
                 }
             }
         }

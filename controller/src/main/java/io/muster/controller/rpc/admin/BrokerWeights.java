@@ -32,13 +32,14 @@ final class BrokerWeights {
 
     private static Map<Integer, BrokerWeight> compute(MetadataImage image) {
         Map<Integer, BrokerWeight> weights = new HashMap<>();
+        int[] loads = image.sets().loads().bySlot(image.tableSize());
         for (Broker broker : image.brokers()) {
             double leaders = 0;
             double replicas = 0;
             for (var slots = image.work(broker.id()).iterator(); slots.hasNext(); ) {
                 PartitionState state = image.partitionAt(slots.nextInt());
                 double weight = (double) state.resource().policy().weight()
-                        * image.sets().loads().of(state.slot())
+                        * loads[state.slot()]
                         / (LoadSteps.NORMAL * LoadSteps.NORMAL);
                 replicas += weight;
                 leaders += state.leader() == broker.id() ? weight : 0;

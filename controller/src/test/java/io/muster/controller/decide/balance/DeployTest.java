@@ -155,6 +155,18 @@ class DeployTest {
     }
 
     @Test
+    void aSurgeMovesEachPartitionAboutOnceWithReportedLoads() {
+        start(OLD, "1");
+        decider.reportLoads(state -> 100 + 50 * (state.partition() % 5));
+        decider.settle();
+        moves.clear();
+
+        surge(BROKERS, OLD, NEW, "2", this::close);
+
+        assertThat(moves.get("one")).isBetween(PARTITIONS, MOVES_MAX);
+    }
+
+    @Test
     void theFirstVersionReplacesBrokersWithoutOne() {
         start(OLD, "");
         assertThat(decider.image().brokers()).noneMatch(Broker::hasVersion);

@@ -1,23 +1,52 @@
 package io.muster.metadata.image.resource;
 
+import java.util.Arrays;
+import java.util.stream.IntStream;
+
 /**
- * The steps in which the load of a partition is told, in hundredths of a normal partition: each is twice the one before. They are
- * coarse because every change may move partitions, and a load is left only when it is clearly wrong. Stateless.
+ * The steps in which the load of a partition is recorded, in hundredths of a normal partition. There are eight for each doubling. Below
+ * format level 8, only the <em>coarse</em> ones exist: a normal partition times a power of two. Stateless.
  */
 public final class LoadSteps {
     /** What counts when the application says nothing. */
     public static final int NORMAL = ResourcePolicy.NORMAL_WEIGHT;
 
-    private static final int LEAST = NORMAL / 4;
-    private static final int MOST = NORMAL * 64;
+    public static final int LEAST = NORMAL / 4;
+    public static final int MOST = NORMAL * 64;
 
-    /** Two steps meet at a factor of 1.41; a step counts on until the load is this many times as large or as small. */
-    private static final double CLEARLY_WRONG = 1.7;
+    private static final int PER_DOUBLING = 8;
+    private static final int[] STEPS = IntStream.iterate(0, i -> i + 1)
+            .map(i -> (int) Math.round(LEAST * StrictMath.pow(2, (double) i / PER_DOUBLING)))
+            .takeWhile(step -> step <= MOST)
+            .toArray();
+
+    /** A step is kept until the load is this many times as large or as small. */
+    private static final double HYSTERESIS = 1.2;
+
+    private static final double COARSE_HYSTERESIS = 1.7;
 
     private LoadSteps() {}
 
     public static boolean isStep(int load) {
-        return load >= LEAST && load <= MOST && load % LEAST == 0 && Integer.bitCount(load / LEAST) == 1;
+        return Arrays.binarySearch(STEPS, load) >= 0;
+    }
+
+    /** True if no step lies between these two. */
+    public static boolean areAdjacent(int step, int other) {
+        return Math.abs(Arrays.binarySearch(STEPS, step) - Arrays.binarySearch(STEPS, other)) <= 1;
+    }
+
+    /** @param load as measured, in hundredths */
+    public static int nearest(double load) {
+        return STEPS[(int) Math.round(doublings(load) * PER_DOUBLING)];
+    }
+
+    public static int nearestCoarse(double load) {
+        return LEAST << Math.round(doublings(load));
+    }
+
+    private static double doublings(double load) {
+        return StrictMath.log(Math.max(LEAST, Math.min(MOST, load)) / LEAST) / StrictMath.log(2);
     }
 
     /**
@@ -27,13 +56,15 @@ public final class LoadSteps {
      * @param load as measured, in hundredths
      */
     public static int next(int present, double load) {
-        if (load < present * CLEARLY_WRONG && load > present / CLEARLY_WRONG) {
-            return present;
-        }
-        int step = LEAST;
-        while (step < MOST && load > step * Math.sqrt(2)) {
-            step *= 2;
-        }
-        return step;
+        return isWithin(HYSTERESIS, present, load) ? present : nearest(load);
+    }
+
+    /** As {@link #next}, among the coarse steps. */
+    public static int nextCoarse(int present, double load) {
+        return isWithin(COARSE_HYSTERESIS, present, load) ? present : nearestCoarse(load);
+    }
+
+    private static boolean isWithin(double factor, int step, double load) {
+        return load < step * factor && load > step / factor;
     }
 }

@@ -16,6 +16,7 @@ import io.muster.quorum.admission.Verdict;
 import io.muster.testkit.invariant.Invariants;
 import io.muster.testkit.sim.quorum.SimQuorum;
 import io.muster.testkit.sim.work.CallFaults;
+import io.muster.testkit.sim.work.ReportedLoads;
 import io.muster.testkit.sim.work.SimApplication;
 import io.muster.testkit.sim.work.SimData;
 import io.muster.testkit.sim.work.SimFeature;
@@ -91,6 +92,7 @@ public final class SimCluster {
                 new SimStore(world, checks.invariants(), bugs),
                 new CallFaults(),
                 new SlowCalls(shape.seed(), settings.common(), features),
+                new ReportedLoads(features),
                 new SimData(world, checks.invariants(), features),
                 checks.invariants(),
                 bugs);
@@ -163,6 +165,10 @@ public final class SimCluster {
 
     public SimSettings settings() {
         return settings;
+    }
+
+    public ReportedLoads loads() {
+        return work.loads();
     }
 
     public SimFeatures features() {

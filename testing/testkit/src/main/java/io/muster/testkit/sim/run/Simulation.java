@@ -178,6 +178,7 @@ public final class Simulation {
             operator.start();
             nemesis.start();
             cluster.slowCalls().turn(true);
+            cluster.loads().shift();
         }
         cluster.runFor((20 + random.nextInt(120)) * SECOND);
         nemesis.heal();

@@ -27,7 +27,6 @@ final class MadeUpWork extends BrokerWork {
     /** The number of partitions that a broker writes to when it works. */
     private static final int WRITES_AT_ONCE = 6;
 
-    private static final double BUSY = 8;
     private static final String NO_SPACE = "planted: no space left on device";
     private static final long PROGRESS_EVERY_NS = 1000 * MS;
 
@@ -41,6 +40,7 @@ final class MadeUpWork extends BrokerWork {
     private final LocalLogs logs;
     private final LocalData data;
     private final SlowCalls slow;
+    private final ReportedLoads loads;
     private final GuardedActions actions;
 
     MadeUpWork(
@@ -52,6 +52,7 @@ final class MadeUpWork extends BrokerWork {
         this.logs = logs;
         this.data = data;
         this.slow = work.slowCalls();
+        this.loads = work.loads();
         this.actions = new GuardedActions(host, work.faults(), slow, journal());
     }
 
@@ -234,15 +235,8 @@ final class MadeUpWork extends BrokerWork {
 
     @Override
     public void granted(Ownership ownership) {
-        if (isBusy(ownership.partition())) {
-            ownership.reportLoad(BUSY);
-        }
+        loads.report(ownership);
         write(ownership);
-    }
-
-    /** Some partitions are busy for as long as they exist, whoever leads them. */
-    private static boolean isBusy(Partition partition) {
-        return (partition.resourceId() + partition.number()) % 8 == 0;
     }
 
     /** Writes for some of the broker's partitions, and runs a guarded action for one of them. */
@@ -255,6 +249,7 @@ final class MadeUpWork extends BrokerWork {
         }
         copies.writeAll();
         List<Ownership> owned = host.ownerships();
+        owned.forEach(loads::report);
         int first = owned.isEmpty() ? 0 : random.nextInt(owned.size());
         for (int i = 0; i < Math.min(owned.size(), WRITES_AT_ONCE); i++) {
             write(owned.get((first + i) % owned.size()));

@@ -56,6 +56,8 @@ public enum SimFeature {
     SKIPPED_PREPARE,
     /** A healthy call or guarded action has taken over a second; see {@link SlowCalls}. */
     SLOW_CALLS,
+    /** The log has recorded the load of a partition; see {@link ReportedLoads}. */
+    REPORTED_LOADS,
     /** A broker has registered without an application, or with one that handles only some resources. */
     HANDLED_RESOURCES
 }

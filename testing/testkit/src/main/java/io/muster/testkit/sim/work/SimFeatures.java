@@ -46,6 +46,7 @@ public final class SimFeatures {
     public void accepted(Applied applied, boolean hasCombinedVoters) {
         MetadataImage image = applied.after();
         useIf(image.parkedCount() > 0, SimFeature.PARKING);
+        useIf(!image.sets().loads().isEmpty(), SimFeature.REPORTED_LOADS);
         useIf(
                 applied.batch().getRecordsList().stream()
                         .anyMatch(record -> record.getBrokerRemoved().getForgotten()),

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param store the storage of the generated application
  * @param faults the faults of calls into it
  * @param slowCalls the durations of its healthy calls
+ * @param loads the loads that it reports
  * @param data the data of durable partitions
  * @param invariants has the newest committed image
  * @param bugs bugs that a test adds
@@ -33,6 +34,7 @@ public record SimWork(
         SimStore store,
         CallFaults faults,
         SlowCalls slowCalls,
+        ReportedLoads loads,
         SimData data,
         Invariants invariants,
         WorkBugs bugs) {
