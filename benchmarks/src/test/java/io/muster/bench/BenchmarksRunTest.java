@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.bench.cluster.ManyBrokers;
 import io.muster.bench.peers.PeerComparison;
+import io.muster.bench.placement.LoadFigures;
 import io.muster.bench.placement.PlacementFigures;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -22,6 +23,12 @@ class BenchmarksRunTest {
     @Test
     void placement() throws Throwable {
         publishedRows(() -> PlacementFigures.main(new String[] {"1000", "12"}));
+    }
+
+    @Test
+    void skewedLoad() throws Throwable {
+        assertThat(Files.readAllLines(Path.of("../docs/benchmarks.md")))
+                .containsAll(publishedRows(() -> LoadFigures.main(new String[0])));
     }
 
     @Test
