@@ -1,7 +1,10 @@
 package io.muster.agent;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /**
  * The right to act as leader of one partition at one leader epoch, while the broker's lease is valid. Thread-safe. {@link #awaitValid}
@@ -15,6 +18,9 @@ import java.util.concurrent.Callable;
  * partition again, it gets a new one. For a resource that is served without a quorum, the ownership stays valid when the lease expires.
  */
 public interface Ownership {
+    /** The largest {@linkplain #saveCheckpoint checkpoint}, in bytes. */
+    int MAX_CHECKPOINT_BYTES = 4096;
+
     /** The partition. */
     Partition partition();
 
@@ -115,6 +121,32 @@ public interface Ownership {
      * @throws IllegalArgumentException if the load is negative or not a number
      */
     default void reportLoad(double load) {}
+
+    /**
+     * The partition's last committed checkpoint that this ownership knows, as a copy; empty if there is none. In {@link Workload#lead}, it is the
+     * last save that was acknowledged to any earlier owner, or a later one. It then follows this ownership's own acknowledged saves. Never blocks.
+     */
+    default Optional<byte[]> checkpoint() {
+        return Optional.empty();
+    }
+
+    /**
+     * Stores a small value, such as a cursor, for the next owner of this partition. Never blocks, and copies the value. No save of this ownership
+     * commits after the partition was granted to another one.
+     *
+     * <p>Saves commit in order. A save replaces an earlier one that was not sent yet, and both complete together. They stay pending while there is no
+     * controller. A save is accepted until {@link Workload#release} has returned and all guarded actions have ended. A planned hand-over waits
+     * for it within its time limit, even if nobody waits for the stage. Requires format level 8.
+     *
+     * @return a stage that completes when the value or a later one is committed. It fails with {@link NotOwnerException} if the ownership has
+     *     ended and the value was not stored. It fails with a {@link io.muster.error.MusterException} of the code {@code UNKNOWN_OUTCOME} if the
+     *     ownership ended while the save was in progress, and {@code FAILED_PRECONDITION} if the format level is too low or the quota is full.
+     * @throws IllegalArgumentException if the value is longer than {@link #MAX_CHECKPOINT_BYTES}
+     */
+    default CompletionStage<Void> saveCheckpoint(byte[] value) {
+        return CompletableFuture.failedStage(
+                new UnsupportedOperationException(getClass().getName() + " does not store checkpoints."));
+    }
 
     /**
      * The ready set of a partition of a replicated resource.
