@@ -6,6 +6,7 @@
 # Timed parts, which need an otherwise idle machine:
 #   failover    the faults of `muster demo`; needs root
 #   embedded    the failover of an embedded application whose lead takes LEAD_MS (100)
+#   checkpoints the latency of a save, and a failover during 1,000 saves a second
 #   faults      delay, loss, stalled disks, frozen voters and a lost zone; needs root, ip and gcc
 #   brokers     BROKERS (300) brokers and PARTITIONS (30000) partitions
 #   large       large resources on three nodes
@@ -26,7 +27,7 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 
 parts=("$@")
-((${#parts[@]})) || parts=(failover embedded faults brokers large idle start check heap jars placement)
+((${#parts[@]})) || parts=(failover embedded checkpoints faults brokers large idle start check heap jars placement)
 for part in "${parts[@]}"; do
     if ! grep -q "^#   $part  " benchmarks/run.sh; then
         printf 'run.sh: no part is called %s; see the head of this file.\n' "$part" >&2
@@ -71,6 +72,7 @@ for part in "${parts[@]}"; do
     case $part in
         failover) observe HeadlineFigures "$muster" "$runs" ;;
         embedded) observe cluster.EmbeddedFailover "$dist" "$runs" "${LEAD_MS:-100}" ;;
+        checkpoints) observe cluster.CheckpointCosts "$dist" "$runs" ;;
         faults) faults ;;
         brokers) observe cluster.ManyBrokers "$dist" "${BROKERS:-300}" "${PARTITIONS:-30000}" ;;
         large | idle | start | jars) "benchmarks/$part.sh" ;;

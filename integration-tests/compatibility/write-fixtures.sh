@@ -52,7 +52,9 @@ format() { # ID [KEY=VALUE...]
 
 start() {
     if ((level >= 4 && $1 > 1)); then
-        java -XX:TieredStopAtLevel=1 -cp "$home/lib/*" "$here/programs/DataBroker.java" "$1.properties" "data-$1" >>"$1.log" 2>&1 &
+        local program=DataBroker
+        ((level < 8)) || program=SavingBroker
+        java -XX:TieredStopAtLevel=1 -cp "$home/lib/*" "$here/programs/$program.java" "$1.properties" "data-$1" >>"$1.log" 2>&1 &
     elif ((level >= 7)); then # a plain node would get no work beside the others
         "$muster" node -c "$1.properties" --workload witness >>"$1.log" 2>&1 &
     else
@@ -158,6 +160,13 @@ if ((level >= 7)); then
     await has_history "has no files"
     await has_history "keeps forgotten copies"
     stop 5
+fi
+if ((level >= 8)); then
+    admin resources pause ledger
+    await admin checkpoints clear ledger
+    admin checkpoints set ledger/1 --base64 AP8=
+    admin resources resume ledger
+    answers+=("checkpoints list --values")
 fi
 touch changed
 if ((level >= 6)); then

@@ -17,18 +17,23 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** See {@link Workloads#periodic}. Thread-safe. */
+/** See {@link Workloads#periodic} and {@link Workloads#periodicWithCheckpoint}. Thread-safe. */
 final class PeriodicWorkload implements Workload {
     private static final SafeLogger LOG = SafeLogger.of(PeriodicWorkload.class);
 
     private final ScheduledExecutorService scheduler;
     private final long pauseNs;
     private final Workloads.Job job;
-    private final Map<Partition, Future<?>> schedules = new ConcurrentHashMap<>();
+    /** Null if every new owner starts with a run. */
+    private final @Nullable LastRun lastRun;
+
+    private final Map<Partition, Schedule> schedules = new ConcurrentHashMap<>();
     /** A run can outlast its ownership, and the next one may be on this broker too. */
     private final Set<Partition> running = ConcurrentHashMap.newKeySet();
 
-    PeriodicWorkload(ScheduledExecutorService scheduler, Duration pause, Workloads.Job job) {
+    private record Schedule(Ownership ownership, Future<?> runs) {}
+
+    PeriodicWorkload(ScheduledExecutorService scheduler, Duration pause, Workloads.Job job, @Nullable LastRun lastRun) {
         if (pause.isNegative() || pause.isZero()) {
             throw new IllegalArgumentException(
                     "The pause of a periodic job is " + pause + "; specify a positive duration.");
@@ -36,13 +41,21 @@ final class PeriodicWorkload implements Workload {
         this.scheduler = Objects.requireNonNull(scheduler, "the scheduler");
         this.pauseNs = TimeUnit.NANOSECONDS.convert(pause);
         this.job = Objects.requireNonNull(job, "the job");
+        this.lastRun = lastRun;
     }
 
     @Override
     public void lead(Ownership ownership) {
-        schedules.put(
-                ownership.partition(),
-                scheduler.scheduleWithFixedDelay(() -> run(ownership), 0, pauseNs, TimeUnit.NANOSECONDS));
+        long delayNs = lastRun == null
+                ? 0
+                : lastRun.rest(ownership, Duration.ofNanos(pauseNs)).toNanos();
+        schedules.put(ownership.partition(), schedule(ownership, delayNs));
+    }
+
+    private Schedule schedule(Ownership ownership, long delayNs) {
+        return new Schedule(
+                ownership,
+                scheduler.scheduleWithFixedDelay(() -> run(ownership), delayNs, pauseNs, TimeUnit.NANOSECONDS));
     }
 
     private void run(Ownership ownership) {
@@ -54,6 +67,9 @@ final class PeriodicWorkload implements Workload {
         try {
             ownership.guard(() -> {
                 job.run(ownership);
+                if (lastRun != null) {
+                    lastRun.save(ownerAfterRun(ownership));
+                }
                 return true;
             });
             report(ownership, null);
@@ -69,6 +85,18 @@ final class PeriodicWorkload implements Workload {
         }
     }
 
+    /** If a hand-over was cancelled during the run, this broker has a new ownership. That one saves, and its pause starts now. */
+    private Ownership ownerAfterRun(Ownership ran) {
+        Schedule current = schedules.computeIfPresent(ran.partition(), (partition, schedule) -> {
+            if (schedule.ownership() == ran || scheduler.isShutdown()) {
+                return schedule;
+            }
+            schedule.runs().cancel(false);
+            return schedule(schedule.ownership(), pauseNs);
+        });
+        return current == null ? ran : current.ownership();
+    }
+
     private static void report(Ownership ownership, @Nullable String failure) {
         if (ownership instanceof OwnershipHandle handle) {
             handle.jobEnded(failure);
@@ -77,9 +105,9 @@ final class PeriodicWorkload implements Workload {
 
     @Override
     public void release(Ownership ownership, Duration timeLeft) {
-        Future<?> schedule = schedules.remove(ownership.partition());
+        Schedule schedule = schedules.remove(ownership.partition());
         if (schedule != null) {
-            schedule.cancel(false);
+            schedule.runs().cancel(false);
         }
     }
 }

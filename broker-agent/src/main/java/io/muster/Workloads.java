@@ -10,6 +10,7 @@ import io.muster.agent.work.Forwarding;
 import io.muster.agent.work.Restricted;
 import io.muster.metadata.image.broker.HandledResources;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -58,7 +59,22 @@ public final class Workloads {
      * @throws IllegalArgumentException unless {@code pause} is positive
      */
     public static Workload periodic(ScheduledExecutorService scheduler, Duration pause, Job job) {
-        return new PeriodicWorkload(scheduler, pause, job);
+        return new PeriodicWorkload(scheduler, pause, job, null);
+    }
+
+    /**
+     * Like {@link #periodic}, and keeps the pause across restarts and changes of owner. The end time of each successful run is the partition's
+     * {@linkplain Ownership#saveCheckpoint checkpoint}, so the job must not save one itself. A new owner first runs the job when the pause
+     * since that time is over, or immediately if there is none.
+     *
+     * <p>A crash may repeat a run. The brokers' wall clocks decide; a stored time in the future delays the run by one pause at most. Below format
+     * level 8 nothing is stored, and a warning is logged.
+     *
+     * @param pause the time from the end of one run to the start of the next
+     * @throws IllegalArgumentException unless {@code pause} is positive
+     */
+    public static Workload periodicWithCheckpoint(ScheduledExecutorService scheduler, Duration pause, Job job) {
+        return new PeriodicWorkload(scheduler, pause, job, new LastRun(InstantSource.system()));
     }
 
     /** The work of a {@link #periodic} workload. */

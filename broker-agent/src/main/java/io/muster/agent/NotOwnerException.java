@@ -1,6 +1,6 @@
 package io.muster.agent;
 
-/** A guarded action was not started, because the ownership is no longer valid. */
+/** A guarded action was not started, or a checkpoint was not stored, because the ownership is no longer valid. */
 public final class NotOwnerException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

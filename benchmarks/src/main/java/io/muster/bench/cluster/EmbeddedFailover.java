@@ -30,7 +30,7 @@ public final class EmbeddedFailover implements AutoCloseable {
     private static final int QUORUM_PORTS = 10;
 
     /** Lets the JIT compiler of a restarted node finish, and the controller verify its address. */
-    private static final long SETTLE_MS = 8_000;
+    static final long SETTLE_MS = 8_000;
 
     private final Path directory = Files.createTempDirectory("muster-benchmark");
     private final BenchmarkProcesses launcher = new BenchmarkProcesses(directory, BrokerCluster.TIMEOUT);
@@ -40,7 +40,7 @@ public final class EmbeddedFailover implements AutoCloseable {
     private final Path distribution;
     private final String leadMs;
 
-    private EmbeddedFailover(Path distribution, String leadMs) throws IOException {
+    EmbeddedFailover(Path distribution, String leadMs) throws IOException {
         this.distribution = distribution;
         this.leadMs = leadMs;
     }
@@ -51,17 +51,13 @@ public final class EmbeddedFailover implements AutoCloseable {
         int runs = Integer.parseInt(args[1]);
         EmbeddedFailover cluster = new EmbeddedFailover(Path.of(args[0]), args[2]);
         try (cluster) {
-            for (int node : NODES) {
-                cluster.start(node);
-            }
-            cluster.running.values().forEach(BrokerJvm::awaitUnfenced);
-            Answers.await(cluster.admin.ensureResource("work", ResourceSpec.of(PARTITIONS, 2)));
+            cluster.form();
             Table.header("fault", "served again, ms");
             Table.row("kill -9 of a broker", cluster.measure(runs, "KILL", false));
             Table.row("kill -9 of the controller's node", cluster.measure(runs, "KILL", true));
             Table.row("silent death of a broker (SIGSTOP)", cluster.measure(runs, "STOP", false));
         }
-        FileTree.delete(cluster.directory); // after a failure, the error points to the logs
+        cluster.deleteFiles();
     }
 
     private String address(int port) {
@@ -84,29 +80,72 @@ public final class EmbeddedFailover implements AutoCloseable {
         running.put(node, new BrokerJvm(new LineProcess(command, launcher.log(node))));
     }
 
+    /** Starts the nodes, and creates the resource "work". */
+    void form() throws IOException {
+        for (int node : NODES) {
+            start(node);
+        }
+        running.values().forEach(BrokerJvm::awaitUnfenced);
+        Answers.await(admin.ensureResource("work", ResourceSpec.of(PARTITIONS, 2)));
+    }
+
     private String measure(int runs, String signal, boolean hitsController) throws Exception {
         double[] servedMs = new double[runs];
         for (int run = 0; run < runs; run++) {
-            launcher.await(
-                    "even leaders",
-                    () -> running.values().stream()
-                            .allMatch(jvm -> jvm.valid().cardinality() == PARTITIONS / NODES.size()));
+            awaitEvenLeaders();
             Thread.sleep(SETTLE_MS);
-            int controller = Answers.await(admin.describeQuorum(DescribeQuorumRequest.getDefaultInstance()))
-                    .getLeaderId();
-            int victim = hitsController ? controller : controller % NODES.size() + 1;
-            try (LineProcess process =
-                    Objects.requireNonNull(running.remove(victim)).process()) {
-                List<BrokerJvm> survivors = List.copyOf(running.values());
-                long beganNs = System.nanoTime();
-                Shell.run("kill -" + signal + " " + process.handle().pid());
-                launcher.await("a failover", () -> BrokerJvm.valid(survivors).cardinality() == PARTITIONS);
-                servedMs[run] = (System.nanoTime() - beganNs) / 1e6;
-            }
-            start(victim);
-            Objects.requireNonNull(running.get(victim)).awaitUnfenced();
+            servedMs[run] = failOver(signal, hitsController);
         }
         return Table.spread(servedMs);
+    }
+
+    void awaitEvenLeaders() {
+        launcher.await(
+                "even leaders",
+                () -> running.values().stream().allMatch(jvm -> jvm.valid().cardinality() == PARTITIONS / NODES.size()));
+    }
+
+    /** Ends a node and starts it again. Returns the milliseconds until the others have served its partitions. */
+    double failOver(String signal, boolean hitsController) throws Exception {
+        int victim = hitsController ? controller() : follower();
+        double servedMs;
+        try (LineProcess process =
+                Objects.requireNonNull(running.remove(victim)).process()) {
+            List<BrokerJvm> survivors = jvms();
+            long beganNs = System.nanoTime();
+            Shell.run("kill -" + signal + " " + process.handle().pid());
+            launcher.await("a failover", () -> BrokerJvm.valid(survivors).cardinality() == PARTITIONS);
+            servedMs = (System.nanoTime() - beganNs) / 1e6;
+        }
+        start(victim);
+        jvm(victim).awaitUnfenced();
+        return servedMs;
+    }
+
+    private int controller() {
+        return Answers.await(admin.describeQuorum(DescribeQuorumRequest.getDefaultInstance()))
+                .getLeaderId();
+    }
+
+    int follower() {
+        return controller() % NODES.size() + 1;
+    }
+
+    BrokerJvm jvm(int node) {
+        return Objects.requireNonNull(running.get(node));
+    }
+
+    List<BrokerJvm> jvms() {
+        return List.copyOf(running.values());
+    }
+
+    MusterAdmin admin() {
+        return admin;
+    }
+
+    /** Not part of {@link #close}: after a failure, the error points to the logs. */
+    void deleteFiles() throws IOException {
+        FileTree.delete(directory);
     }
 
     @Override

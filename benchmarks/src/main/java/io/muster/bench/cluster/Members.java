@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.lang.management.ManagementFactory;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,7 +17,12 @@ import java.util.Base64;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -26,6 +32,12 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class Members {
     static final String READY = "ready";
+    static final long SAVE_INTERVAL_MS = 300;
+    /** About the size of a position in a database's log. */
+    static final int VALUE_BYTES = 128;
+
+    private static final long SLICE_MS = 10;
+
     private static final long LEAD_MS = Long.getLong("lead.ms", 0);
 
     /** What the measuring process can ask. */
@@ -37,12 +49,25 @@ public final class Members {
         /** The number of calls of {@link Workload#release}. */
         RELEASES,
         /** The live heap in bytes. Pauses the JVM. */
-        HEAP
+        HEAP,
+        /** Saves one checkpoint of a partition, and answers with the nanoseconds until its commit. */
+        SAVE,
+        /** From now on, each partition saves a checkpoint every {@link #SAVE_INTERVAL_MS}. */
+        START_SAVES,
+        /** Ends that. Both answer like {@link #SAVES}. */
+        STOP_SAVES,
+        /** The number of acknowledged saves. */
+        SAVES
     }
 
     private final Set<Ownership> held = ConcurrentHashMap.newKeySet();
     private final AtomicLong lapses = new AtomicLong();
     private final AtomicLong releases = new AtomicLong();
+    private final AtomicLong values = new AtomicLong();
+    private final AtomicLong saves = new AtomicLong();
+    private final ScheduledThreadPoolExecutor saver = new ScheduledThreadPoolExecutor(1);
+    private Future<?> steadySaves = CompletableFuture.completedFuture(0);
+    private long slice;
 
     /** Arguments: the config file of each member. The members join one after the other. */
     public static void main(String[] args) throws IOException, InterruptedException {
@@ -84,7 +109,36 @@ public final class Members {
             case LAPSES -> lapses.toString();
             case RELEASES -> releases.toString();
             case HEAP -> Long.toString(liveHeapBytes());
+            case SAVE -> {
+                long beganNs = System.nanoTime();
+                save(held.iterator().next()).toCompletableFuture().join();
+                yield Long.toString(System.nanoTime() - beganNs);
+            }
+            case SAVES -> saves.toString();
+            case START_SAVES -> {
+                steadySaves = saver.scheduleAtFixedRate(this::saveSlice, 0, SLICE_MS, TimeUnit.MILLISECONDS);
+                yield saves.toString();
+            }
+            case STOP_SAVES -> {
+                steadySaves.cancel(false);
+                yield saves.toString();
+            }
         };
+    }
+
+    /** Spreads the partitions over the interval. */
+    private void saveSlice() {
+        long slices = SAVE_INTERVAL_MS / SLICE_MS;
+        long current = slice++ % slices;
+        held.stream()
+                .filter(ownership -> ownership.partition().number() / 3 % slices == current)
+                .forEach(this::save);
+    }
+
+    private CompletionStage<Void> save(Ownership ownership) {
+        byte[] value =
+                ByteBuffer.allocate(VALUE_BYTES).putLong(values.incrementAndGet()).array();
+        return ownership.saveCheckpoint(value).thenRun(saves::incrementAndGet);
     }
 
     private BitSet valid() {

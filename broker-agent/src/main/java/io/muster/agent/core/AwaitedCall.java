@@ -16,7 +16,10 @@ record AwaitedCall(long resourceId, @Nullable CallbackKind kind, long id, long p
         long resourceId = replica.partition().resourceId();
         Callback call = replica.call();
         if (call == null) {
-            return replica.isReleasing() ? new AwaitedCall(resourceId, null, 0, 0) : null;
+            // A closed ownership without actions only waits for the controller to store its checkpoint.
+            Grant grant = replica.grant();
+            boolean onlySaves = replica.phase() == ReplicaPhase.STANDBY && grant != null && grant.isDrained();
+            return replica.isReleasing() && !onlySaves ? new AwaitedCall(resourceId, null, 0, 0) : null;
         }
         PreparationHandle preparation = call.preparation();
         return new AwaitedCall(resourceId, call.kind(), call.id(), preparation == null ? 0 : preparation.done());

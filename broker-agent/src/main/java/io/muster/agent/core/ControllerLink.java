@@ -9,12 +9,14 @@ import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.NodeRemovedException;
 import io.muster.rpc.v1.AddressState;
+import io.muster.rpc.v1.CheckpointSave;
 import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.LeaseRenewal;
 import io.muster.rpc.v1.RefusalCode;
 import io.muster.rpc.v1.Registered;
 import io.muster.rpc.v1.SessionRefused;
 import io.muster.text.OneLine;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -382,6 +384,10 @@ final class ControllerLink {
                 .setUnhealthyReason(heartbeat.getUnhealthyReason())
                 .build();
         session.send(heartbeat, nowNs);
+    }
+
+    synchronized void send(List<CheckpointSave> saves) {
+        session.send(saves);
     }
 
     synchronized void repeatHeartbeatIfDue(long nowNs) {

@@ -5,6 +5,7 @@ import io.muster.metadata.image.PartitionState;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -167,10 +168,14 @@ final class LocalReplica {
         grant = granted;
     }
 
-    /** Forgets the grant, and returns it, if nothing runs under it and nothing ever will. */
-    Optional<Grant> takeEnded() {
+    /**
+     * Forgets the grant, and returns it, if nothing runs under it and nothing ever will.
+     *
+     * @param finishSaves returns false while a checkpoint of the ownership is being saved
+     */
+    Optional<Grant> takeEnded(Predicate<OwnershipHandle> finishSaves) {
         Grant ended = grant;
-        if (ended == null || phase != ReplicaPhase.STANDBY || !ended.isDrained()) {
+        if (ended == null || phase != ReplicaPhase.STANDBY || !ended.isDrained() || !finishSaves.test(ended.ownership())) {
             return Optional.empty();
         }
         grant = null;

@@ -10,7 +10,10 @@ import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.resource.Resource;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -51,6 +54,7 @@ public final class OwnershipHandle implements Ownership {
     private volatile @Nullable String givenUpFor;
     private volatile double load = Double.NaN;
     private volatile @Nullable ReadySetHandle readySet;
+    private volatile @Nullable CheckpointHandle checkpoints;
     /** Null until an optional move asks for the partition. */
     private volatile @Nullable HandOverGate gate;
 
@@ -62,7 +66,7 @@ public final class OwnershipHandle implements Ownership {
         /** The newest image. */
         MetadataImage image();
 
-        /** The application has given the ownership up or wants its ready set changed, it can be handed over now, or it is closed and nothing will ever run under it again. */
+        /** The application has given the ownership up or wants its ready set changed or a checkpoint saved, it can be handed over now, or it is closed and nothing will ever run under it again. */
         void changed(OwnershipHandle ownership);
 
         /** The application has reported a load for the first time. */
@@ -199,6 +203,30 @@ public final class OwnershipHandle implements Ownership {
     @Nullable
     ReadySetHandle keptReadySet() {
         return readySet;
+    }
+
+    @Override
+    public Optional<byte[]> checkpoint() {
+        return checkpoints().read();
+    }
+
+    @Override
+    public CompletionStage<Void> saveCheckpoint(byte[] value) {
+        return checkpoints().save(this, value, () -> host.changed(this));
+    }
+
+    /** Before {@code lead}. */
+    void keep(CheckpointHandle kept) {
+        checkpoints = kept;
+    }
+
+    CheckpointHandle checkpoints() {
+        return Objects.requireNonNull(checkpoints);
+    }
+
+    /** True if it can never be valid again, and no hand-over waits for it under a lease. */
+    boolean isLost() {
+        return isClosed() ? !lease().holds() : hasExpired();
     }
 
     /** Why the application has given it up; null if it has not. */

@@ -31,6 +31,7 @@ final class Ownerships {
     private final AgentOutputs outputs;
     private final AgentListener listener;
     private final ReleaseTimeouts timeouts;
+    private final CheckpointReports checkpoints;
 
     /** Replicas with an ownership, open or closed. */
     private final Set<LocalReplica> owning = new LinkedHashSet<>();
@@ -58,7 +59,8 @@ final class Ownerships {
         this.limits = new HandOverLimits(
                 Duration.ofMillis(settings.releaseTimeoutMs()), Duration.ofMillis(settings.shutdownTimeoutMs()));
         this.listener = listener;
-        this.timeouts = new ReleaseTimeouts(host.nodeId(), leaving);
+        this.checkpoints = new CheckpointReports(outputs::complete);
+        this.timeouts = new ReleaseTimeouts(host.nodeId(), leaving, checkpoints::hasPending);
     }
 
     /** How long the cluster waits from now on. */
@@ -84,6 +86,7 @@ final class Ownerships {
     private OwnershipHandle open(LocalReplica replica, Tenure tenure) {
         OwnershipHandle ownership = new OwnershipHandle(replica.partition(), replica.leadEpoch(), tenure, host);
         ownership.outliveLease(replica.target().servesWithoutQuorum());
+        checkpoints.open(replica, ownership, host.image());
         replica.own(new Grant(ownership));
         replicated.own(replica, ownership);
         owning.add(replica);
@@ -105,6 +108,7 @@ final class Ownerships {
 
     private void finish(LocalReplica replica, Grant ended, Standing standing, long nowNs) {
         timeouts.stop(replica);
+        checkpoints.end(ended.ownership());
         listener.released(ended.ownership(), outcomeOf(ended.ownership(), standing), nowNs - ended.closedAtNs());
     }
 
@@ -133,7 +137,8 @@ final class Ownerships {
     /** Closes or ends the replica's ownership if that is due, and starts its release timeout if a hand-over waits. */
     void update(LocalReplica replica, Standing standing, long nowNs) {
         closeIfLost(replica, standing, nowNs);
-        replica.takeEnded().ifPresent(ended -> {
+        checkpoints.update(replica);
+        replica.takeEnded(checkpoints::finish).ifPresent(ended -> {
             owning.remove(replica);
             guards.remove(replica.partition());
             finish(replica, ended, standing, nowNs);
@@ -205,6 +210,10 @@ final class Ownerships {
         return timeouts;
     }
 
+    CheckpointReports checkpoints() {
+        return checkpoints;
+    }
+
     /** Closes the guard of a failed replica, if it has one, and does nothing else. */
     void closeGuard(Partition partition) {
         OwnershipHandle ownership = guards.get(partition);
@@ -217,6 +226,12 @@ final class Ownerships {
     /** Closes every guard, and does nothing else. */
     void closeAll() {
         guards.values().forEach(OwnershipHandle::close);
+    }
+
+    /** Fails every pending save, because the agent has ended. */
+    void endSaves() {
+        checkpoints.failAll();
+        guards.values().forEach(checkpoints::end);
     }
 
     /** True when every guard is closed and no guarded action is running. */

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * Limits how long a hand-over waits for this broker, one partition at a time. When the release timeout has passed, renewals no longer
@@ -40,15 +41,17 @@ final class ReleaseTimeouts {
 
     private final int me;
     private final Leaving leaving;
+    private final Predicate<OwnershipHandle> isSaving;
     private final Map<LocalReplica, Timer> byReplica = new HashMap<>();
     private final NavigableSet<Timer> timers =
             new TreeSet<>(Comparator.comparingLong(Timer::dueNs).thenComparingLong(Timer::number));
     private final OptionalMoves optional = new OptionalMoves();
     private long count;
 
-    ReleaseTimeouts(int me, Leaving leaving) {
+    ReleaseTimeouts(int me, Leaving leaving, Predicate<OwnershipHandle> isSaving) {
         this.me = me;
         this.leaving = leaving;
+        this.isSaving = isSaving;
     }
 
     OptionalMoves optional() {
@@ -137,8 +140,10 @@ final class ReleaseTimeouts {
         boolean isAwaitedByDrain = ownership.isInPlannedHandOver()
                 && optional.isDraining(replica.partition())
                 && nowNs < grant.actionLimitNs();
-        grant.outwaitTimeout(
-                ownership.hasActions() && (isOptional || isAwaitedByDrain || isAwaitedByStop(replica, ownership)));
+        // The last checkpoint of a long action belongs to that action.
+        boolean isBusy = ownership.hasActions()
+                || (grant.outwaitsTimeout() && replica.phase() == ReplicaPhase.STANDBY && isSaving.test(ownership));
+        grant.outwaitTimeout(isBusy && (isOptional || isAwaitedByDrain || isAwaitedByStop(replica, ownership)));
         if (grant.outwaitsTimeout()) {
             add(replica, grant, Awaits.GUARDED_ACTIONS, nowNs + RECHECK_NS);
         } else {

@@ -78,6 +78,7 @@ final class ReplicaSteps {
     /** A session begins. */
     void registered(Registered answer, long nowNs) {
         deadlines.registered(answer);
+        ownerships.checkpoints().registered(answer);
         reports.consent().registered(answer);
         reports.losses().registered(answer);
         reports.vitals().rollout().registered(answer);
@@ -283,7 +284,7 @@ final class ReplicaSteps {
         }
         return switch (kind) {
             case PREPARE -> prepareAdmission.admits(replica);
-            case LEAD -> leadAdmission.admits(replica, nowNs);
+            case LEAD -> !ownerships.checkpoints().delaysLead(replica) && leadAdmission.admits(replica, nowNs);
             case REPLICAS_CHANGED -> replicated.hasView(replica);
             case BEFORE_RELEASE, RELEASE, DROP, PROPERTIES_CHANGED -> true;
         };

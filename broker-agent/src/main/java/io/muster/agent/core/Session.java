@@ -4,6 +4,8 @@ import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.BrokerLimits;
 import io.muster.metadata.image.broker.HandledResources;
+import io.muster.rpc.v1.CheckpointSave;
+import io.muster.rpc.v1.CheckpointSaves;
 import io.muster.rpc.v1.Farewell;
 import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.LeadReport;
@@ -244,6 +246,14 @@ final class Session {
                 stream,
                 SessionUp.newBuilder()
                         .setHeartbeat(heartbeat.setSequence(sequence))
+                        .build());
+    }
+
+    void send(List<CheckpointSave> saves) {
+        outputs.send(
+                stream,
+                SessionUp.newBuilder()
+                        .setCheckpointSaves(CheckpointSaves.newBuilder().addAllSaves(saves))
                         .build());
     }
 

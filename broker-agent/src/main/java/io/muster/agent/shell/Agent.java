@@ -81,7 +81,7 @@ public final class Agent implements AutoCloseable {
     private final SessionTimer timer;
     private final LeaseNotifier leaseEvents;
 
-    /** Completes the stages of ready sets; its thread exists only while it is needed. Once the agent has ended, the caller does. */
+    /** Completes the stages of ready sets and checkpoints; its thread exists only while it is needed. Once the agent has ended, the caller does. */
     private final ExecutorService stages = Threads.serial("muster-ready-sets", (task, pool) -> task.run());
 
     private final Feed feed;

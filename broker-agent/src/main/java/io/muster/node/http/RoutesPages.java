@@ -3,6 +3,7 @@ package io.muster.node.http;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.muster.client.follow.RouteBoard;
 import io.muster.routes.Routes;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,10 +46,11 @@ final class RoutesPages {
 
     /** The page of a resource, or of all. The caller owns the body. Empty if too many clients read older routes. */
     Optional<HttpReply> of(Routes routes, String resource) {
-        forget(page -> page.isRead() && page.offset() != routes.offset());
+        long changeOffset = RouteBoard.changeOffsetOf(routes);
+        forget(page -> page.isRead() && page.offset() != changeOffset);
         Page page = kept.stream()
                 .filter(known ->
-                        known.offset() == routes.offset() && known.resource().equals(resource))
+                        known.offset() == changeOffset && known.resource().equals(resource))
                 .findFirst()
                 .orElseGet(() -> add(routes, resource));
         if (page.body().isReadable()) {
@@ -80,7 +82,7 @@ final class RoutesPages {
         }
         List<String> names = resource.isEmpty() ? routes.resources() : List.of(resource);
         Page page =
-                new Page(resource, routes.offset(), names, isFull() ? Unpooled.EMPTY_BUFFER : render(routes, names));
+                new Page(resource, RouteBoard.changeOffsetOf(routes), names, isFull() ? Unpooled.EMPTY_BUFFER : render(routes, names));
         kept.add(page);
         return page;
     }

@@ -265,6 +265,7 @@ final class AgentRig implements AgentOutputs, AgentListener {
                         .setRecordsLostReplicas(!controllerIsOlder)
                         .setRetriesFailedLeads(!controllerIsOlder)
                         .setAcceptsHandOverOffers(!controllerIsOlder)
+                        .setStoresCheckpoints(!controllerIsOlder)
                         .setJudgesRollouts(rollout != null)
                         .setControllerEpoch(1)
                         .setHeartbeatIntervalMs(500)

@@ -13,6 +13,7 @@ public final class Causes {
             CauseKind.BALANCE,
             CauseKind.REPLACEMENT,
             CauseKind.LOAD_CHANGE,
+            CauseKind.CHECKPOINT,
             CauseKind.CLOCK,
             CauseKind.TIMING);
 

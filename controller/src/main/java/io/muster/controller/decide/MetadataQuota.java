@@ -32,6 +32,8 @@ public record MetadataQuota(long bytes, int voter) {
     private static final double SAME_HEAP_SHARE = 0.85;
 
     private static final long BROKER_RESERVE_BYTES = 4L << 20;
+    /** Checkpoints get a quarter of the quota, so that applications leave room for operators. */
+    private static final int CHECKPOINT_DIVISOR = 4;
 
     public static MetadataQuota ofHeap(long heapBytes, int voter) {
         long ofSmallHeap = Math.min(SMALL_HEAP_BYTES_MAX, (long) (SMALL_HEAP_SHARE * heapBytes));
@@ -91,6 +93,17 @@ public record MetadataQuota(long bytes, int voter) {
                             + " of heap, and the metadata needs " + size(image.sizeBytes() * HEAP_DIVISOR)
                             + "; restart it with more heap.");
         }
+    }
+
+    /** Why checkpoints cannot grow by {@code moreBytes}, as a message; empty if they can. */
+    public Optional<String> checkpointShortage(MetadataImage image, long moreBytes) {
+        long used = image.checkpoints().sizeBytes();
+        if (moreBytes > 0 && used + moreBytes > bytes / CHECKPOINT_DIVISOR) {
+            return Optional.of("Checkpoints take " + size(used) + " of their quota of " + size(bytes / CHECKPOINT_DIVISOR)
+                    + ", a limit set by the heap of voter " + voter
+                    + "; save smaller values, clear unused ones, or give the voters more heap.");
+        }
+        return fits(image, moreBytes) ? Optional.empty() : Optional.of(Sentences.begin(usage(image)) + ".");
     }
 
     /** For {@code muster health}; empty while there is enough room. */

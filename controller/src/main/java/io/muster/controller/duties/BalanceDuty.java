@@ -129,7 +129,7 @@ final class BalanceDuty {
     }
 
     private void balance(Balance unthrottled, MetadataImage committed, long nowNs, long clockMs) {
-        long offset = committed.nextOffset();
+        long offset = committed.changeOffset();
         if (underWay) {
             return;
         }

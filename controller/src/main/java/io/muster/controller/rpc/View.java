@@ -82,6 +82,9 @@ public final class View {
         if (!resource.isComplete()) {
             info.setPlannedPartitions(resource.planned());
         }
+        if (image.checkpoints().anyIn(resource)) {
+            info.setHasCheckpoints(true);
+        }
         return info.setLeaderless(image.sets().leaderlessIn(resource))
                 .setBelowMinReady(image.sets().belowMinReadyIn(resource))
                 .setUnderReplicated(counts.getUnderReplicated())

@@ -23,6 +23,7 @@ import io.muster.controller.observed.ObservedStatus;
 import io.muster.controller.observed.UnservedTime;
 import io.muster.controller.placement.CopyReports;
 import io.muster.controller.session.BrokerSession;
+import io.muster.controller.session.CheckpointQueue;
 import io.muster.controller.session.ControllerStatus;
 import io.muster.controller.session.ControllerWatchers;
 import io.muster.controller.session.ReportBudget;
@@ -152,6 +153,7 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
                 this,
                 this,
                 new ReportBudget(),
+                new CheckpointQueue(this, environment.wakeLoop()),
                 this::observed,
                 positions,
                 copies,
@@ -389,6 +391,7 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
 
     /** Does what the decision loop has to do now. On the loop's thread. */
     public void poll() {
+        sessions.checkpoints().submitDue(environment.nanoClock().getAsLong());
         loop.poll(environment.nanoClock().getAsLong(), environment.wallClock().getAsLong());
         observed.sample(
                 this::image,
@@ -399,7 +402,10 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
 
     /** When {@link #poll} is due at the latest; {@link Long#MAX_VALUE} when nothing is. */
     public long nextPollNs() {
-        return Math.min(loop.nextDeadlineNs(environment.nanoClock().getAsLong()), observed.nextSampleNs());
+        long nowNs = environment.nanoClock().getAsLong();
+        return Math.min(
+                Math.min(loop.nextDeadlineNs(nowNs), observed.nextSampleNs()),
+                sessions.checkpoints().nextNs(nowNs));
     }
 
     /** Does what liveness has to do now. On the liveness thread. */

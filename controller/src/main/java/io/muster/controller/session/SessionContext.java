@@ -17,6 +17,7 @@ public record SessionContext(
         Submitter submitter,
         ControllerStatus controller,
         ReportBudget reportBudget,
+        CheckpointQueue checkpoints,
 
         Supplier<ObservedStatus> observed,
         ReportedPositions positions,

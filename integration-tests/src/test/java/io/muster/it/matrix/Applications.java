@@ -42,6 +42,7 @@ final class Applications {
                 stateless("long-holds", ResourceSpec.of(4, 1), Applications::longHolds),
                 stateless("overlapping-jobs", ResourceSpec.of(4, 1), Applications::overlappingJobs),
                 stateless("consumer", ResourceSpec.of(4, 1), Applications::consumer),
+                new CheckpointedConsumer(),
                 new DurableStore(dir.resolve("store")),
                 new ReplicatedLog()));
         if (event == Event.JOIN) { // in a drain or a stop, its calls time out: see docs/ownership.md

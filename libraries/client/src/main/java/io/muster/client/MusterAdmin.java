@@ -16,6 +16,7 @@ import io.muster.rpc.v1.ChangeOperationRequest;
 import io.muster.rpc.v1.ChangeOptions;
 import io.muster.rpc.v1.ChangeReply;
 import io.muster.rpc.v1.ChangeVotersRequest;
+import io.muster.rpc.v1.ClearCheckpointsRequest;
 import io.muster.rpc.v1.ClusterStatus;
 import io.muster.rpc.v1.CreateResourceReply;
 import io.muster.rpc.v1.CreateResourceRequest;
@@ -45,6 +46,8 @@ import io.muster.rpc.v1.FreeBrokerIdRequest;
 import io.muster.rpc.v1.LiftFencingHoldRequest;
 import io.muster.rpc.v1.ListBrokersReply;
 import io.muster.rpc.v1.ListBrokersRequest;
+import io.muster.rpc.v1.ListCheckpointsReply;
+import io.muster.rpc.v1.ListCheckpointsRequest;
 import io.muster.rpc.v1.ListOperationsReply;
 import io.muster.rpc.v1.ListOperationsRequest;
 import io.muster.rpc.v1.ListPartitionsReply;
@@ -70,6 +73,7 @@ import io.muster.rpc.v1.ResourceInfo;
 import io.muster.rpc.v1.SetBrokerCordonRequest;
 import io.muster.rpc.v1.SetBrokerFenceRequest;
 import io.muster.rpc.v1.SetBrokerTraitsRequest;
+import io.muster.rpc.v1.SetCheckpointRequest;
 import io.muster.rpc.v1.SetRevocationRequest;
 import io.muster.rpc.v1.SetSettingsRequest;
 import io.muster.rpc.v1.StartOperationRequest;
@@ -287,6 +291,24 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
     /** Lets a parked partition be led again. */
     public CompletionStage<ChangeReply> releasePartition(ReleasePartitionRequest request) {
         return calls.change(request, AdminServiceBlockingStub::releasePartition);
+    }
+
+    // ---- checkpoints
+
+    /** The checkpoints of one resource or of all. A long list is read in pages; it has the offset of the first one, and later ones may be newer. */
+    public CompletionStage<ListCheckpointsReply> listCheckpoints(ListCheckpointsRequest request) {
+        return calls.run(
+                () -> CheckpointPages.read(request, page -> calls.call().ask(stub -> stub.listCheckpoints(page))));
+    }
+
+    /** Replaces the checkpoint of a partition. Its resource must be paused, and the partition released. */
+    public CompletionStage<ChangeReply> setCheckpoint(SetCheckpointRequest request) {
+        return calls.change(request, AdminServiceBlockingStub::setCheckpoint);
+    }
+
+    /** Removes the checkpoints of a partition or a resource. The resource must be paused, and the partitions released. */
+    public CompletionStage<ChangeReply> clearCheckpoints(ClearCheckpointsRequest request) {
+        return calls.change(request, AdminServiceBlockingStub::clearCheckpoints);
     }
 
     // ---- brokers

@@ -65,6 +65,7 @@ public final class ExcerptLoader {
             case RESOURCE -> owners.add(editor.follow(chunk.getResource()));
             case PARTITIONS -> partitions(chunk.getPartitions());
             case SUSPECT -> editor.suspect(chunk.getSuspect());
+            case CHECKPOINTS -> editor.partitions.checkpoints(chunk.getCheckpoints(), 0);
             case REQUEST, CONTENT_NOT_SET ->
                 throw new InvariantViolation(
                         "an excerpt contains a chunk that this version does not know; upgrade this node");
@@ -86,6 +87,7 @@ public final class ExcerptLoader {
         PartitionState old = editor.partitions.find(state.slot());
         if (old != null && old.resource().id() == state.resource().id()) {
             editor.clearSuspicion(state.slot());
+            editor.partitions.clearCheckpoint(state.slot());
             editor.partitions.replace(old, state);
         } else {
             removePartition(state.slot());

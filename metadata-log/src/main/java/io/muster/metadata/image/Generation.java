@@ -76,14 +76,14 @@ public final class Generation {
 
     /**
      * The state with which a generation begins, as after a restart of all brokers: they are fenced until they come back, and nobody leads
-     * anything. Who leads next gets an epoch above all that any storage has seen. Durable resources are paused. Only right
+     * anything. Who leads next gets an epoch above all that any storage has seen. Durable resources and those with checkpoints are paused. Only right
      * when every lease of before is over.
      *
      * @param left what is left of the generation before
      * @param clusterId the id of the cluster; another one for a copy of it
      */
     public static MetadataImage begin(long generation, MetadataImage left, String clusterId) {
-        MetadataImage image = withDurablePaused(left);
+        MetadataImage image = withStatefulPaused(left);
         ImageEditor editor = new ImageEditor(image);
         for (PartitionState state : image.table.partitions()) {
             editor.partitions.replace(state, unled(state));
@@ -125,15 +125,15 @@ public final class Generation {
                 && broker.inventory().getGeneration() != of(image.nextOffset());
     }
 
-    /** A broker that is ready in this image may no longer have the data, so nobody leads it before an operator has checked. */
-    private static MetadataImage withDurablePaused(MetadataImage image) {
+    /** A broker that is ready in this image may no longer have the data, and checkpoints may have gone back. So nobody leads before an operator has checked. */
+    private static MetadataImage withStatefulPaused(MetadataImage image) {
         Batch.Builder batch = Batch.newBuilder()
                 .setBaseOffset(image.nextOffset())
                 .setControllerEpoch(image.controllerEpoch())
                 .setTimestampMs(image.timestampMs())
                 .setClockMs(image.clockMs());
         for (Resource resource : image.resources()) {
-            if (resource.isDurable() && !resource.isPaused()) {
+            if ((resource.isDurable() || image.checkpoints().anyIn(resource)) && !resource.isPaused()) {
                 batch.addRecords(Record.newBuilder()
                         .setResourcePolicy(resource.policy().toRecord(resource.id()).toBuilder()
                                 .setPaused(true)));

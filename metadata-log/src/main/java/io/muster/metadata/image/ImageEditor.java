@@ -4,6 +4,7 @@ import static io.muster.metadata.image.InvariantViolation.check;
 import static io.muster.metadata.image.PartitionState.NONE;
 
 import io.muster.log.v1.Batch;
+import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.LeaseSnapshot;
 import io.muster.log.v1.LeaseWithdrawalRecord;
 import io.muster.log.v1.OperationRecord;
@@ -51,6 +52,7 @@ final class ImageEditor {
     private long longestSessionTimeoutMs;
     private Leases leases;
     private int formatLevel;
+    private long trailingCheckpointBatches;
     private Operations operations;
     private ClusterSettings settings;
     private Revocations revocations;
@@ -107,6 +109,9 @@ final class ImageEditor {
         }
         brokers.checkFencedLeadNothing(partitions);
         checkParkedAreUnled();
+        if (batch.getCause().getKind() == CauseKind.CHECKPOINT) {
+            trailingCheckpointBatches = before.trailingCheckpointBatches + 1;
+        }
         MetadataImage after = build(
                 offset + 1, batch.getControllerEpoch(), Math.max(batch.getTimestampMs(), before.timestampMs), clockMs);
         return new Applied(batch, before, after, delta());
@@ -150,7 +155,9 @@ final class ImageEditor {
                 revocations,
                 brokers.removed(),
                 resourceBytes,
-                brokers.bytes());
+                brokers.bytes(),
+                partitions.checkpoints(),
+                trailingCheckpointBatches);
     }
 
     private void replay(Record record, Batch batch, long clockMs) {
@@ -198,6 +205,7 @@ final class ImageEditor {
             case SUSPECT -> suspect(record.getSuspect());
             case PIN -> partitions.pin(record.getPin());
             case PARTITION_LOAD -> partitions.load(record.getPartitionLoad());
+            case CHECKPOINTS -> partitions.checkpoints(record.getCheckpoints(), timestampMs);
             case TIMING -> longestSessionTimeout(record.getTiming().getSessionTimeoutMs());
             case LEASE_TERMS -> leases = leases.withTerms(record.getLeaseTerms(), offset);
             case LEASE_WITHDRAWAL -> withdrawal(record.getLeaseWithdrawal(), offset);
@@ -218,6 +226,7 @@ final class ImageEditor {
     void restoreIds(SnapshotHeader header) {
         logId = header.getLogId();
         lastAssignedNodeId = header.getLastAssignedNodeId();
+        trailingCheckpointBatches = header.getTrailingCheckpointBatches();
     }
 
     void skipNodeIds(int count) {

@@ -43,6 +43,7 @@ public final class ImageLoader {
             case SUSPECT -> editor.suspect(chunk.getSuspect());
             case PIN -> editor.partitions.pin(chunk.getPin());
             case PARTITION_LOAD -> editor.partitions.load(chunk.getPartitionLoad());
+            case CHECKPOINTS -> editor.partitions.checkpoints(chunk.getCheckpoints(), 0);
             case OPERATION -> editor.restore(chunk.getOperation());
             case SETTING -> editor.restore(chunk.getSetting());
             case REVOCATION -> editor.restore(chunk.getRevocation());

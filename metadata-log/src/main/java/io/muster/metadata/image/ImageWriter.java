@@ -34,6 +34,7 @@ public final class ImageWriter {
                 .setLogId(image.logId())
                 .setLastAssignedNodeId(image.lastAssignedNodeId())
                 .setNextOffset(image.nextOffset())
+                .setTrailingCheckpointBatches(image.trailingCheckpointBatches)
                 .setControllerEpoch(image.controllerEpoch())
                 .setTimestampMs(image.timestampMs())
                 .setBrokers(image.brokerCount())
@@ -65,6 +66,8 @@ public final class ImageWriter {
         for (PartitionLoadRecord load : image.sets.loads().toRecords()) {
             out.accept(SnapshotChunk.newBuilder().setPartitionLoad(load).build());
         }
+        image.checkpoints.write(rows ->
+                out.accept(SnapshotChunk.newBuilder().setCheckpoints(rows).build()));
         for (OperationRecord operation : image.operations.all()) {
             out.accept(SnapshotChunk.newBuilder().setOperation(operation).build());
         }

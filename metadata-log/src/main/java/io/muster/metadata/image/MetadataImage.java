@@ -67,6 +67,8 @@ public final class MetadataImage {
     final PersistentTreeMap<Integer, RemovedBroker> removedBrokers;
     final long resourceBytes;
     final long brokerBytes;
+    final Checkpoints checkpoints;
+    final long trailingCheckpointBatches;
 
     MetadataImage(
             String clusterId,
@@ -96,7 +98,9 @@ public final class MetadataImage {
             Revocations revocations,
             PersistentTreeMap<Integer, RemovedBroker> removedBrokers,
             long resourceBytes,
-            long brokerBytes) {
+            long brokerBytes,
+            Checkpoints checkpoints,
+            long trailingCheckpointBatches) {
         this.clusterId = clusterId;
         this.logId = logId;
         this.lastAssignedNodeId = lastAssignedNodeId;
@@ -125,6 +129,8 @@ public final class MetadataImage {
         this.removedBrokers = removedBrokers;
         this.resourceBytes = resourceBytes;
         this.brokerBytes = brokerBytes;
+        this.checkpoints = checkpoints;
+        this.trailingCheckpointBatches = trailingCheckpointBatches;
     }
 
     private static MetadataImage empty(PartitionTable table) {
@@ -156,6 +162,8 @@ public final class MetadataImage {
                 Revocations.NONE,
                 PersistentTreeMap.empty(),
                 0,
+                0,
+                Checkpoints.NONE,
                 0);
     }
 
@@ -201,6 +209,16 @@ public final class MetadataImage {
     /** The number of batches applied: the offset that the next batch takes. */
     public long nextOffset() {
         return nextOffset;
+    }
+
+    /** The {@link #nextOffset} before the batches at the end of the log that only saved checkpoints. While it stays, so does all other metadata. */
+    public long changeOffset() {
+        return nextOffset - trailingCheckpointBatches;
+    }
+
+    /** An excerpt holds only those of the partitions that its broker leads, and may lack that broker's own saves. */
+    public Checkpoints checkpoints() {
+        return checkpoints;
     }
 
     /** The epoch of the last applied batch; 0 before the first. */
@@ -341,9 +359,9 @@ public final class MetadataImage {
         return found;
     }
 
-    /** The {@link MetadataSize} of all resources and brokers; a running total. */
+    /** The {@link MetadataSize} of all resources, brokers and checkpoints; a running total. */
     public long sizeBytes() {
-        return resourceBytes + brokerBytes;
+        return resourceBytes + brokerBytes + checkpoints.sizeBytes();
     }
 
     /** The brokers' part of {@link #sizeBytes}. */

@@ -7,7 +7,7 @@ import java.util.Map;
 
 /**
  * Estimates the heap that metadata takes on a voter, in bytes. Text counts twice, because a snapshot for a client holds a full copy of it.
- * Only what operators ask for counts, so a failover or a move never changes the size. Stateless.
+ * Only what operators and applications ask for counts, so a failover or a move never changes the size. Stateless.
  */
 public final class MetadataSize {
     /** The objects around one tag, property or endpoint. */
@@ -17,6 +17,7 @@ public final class MetadataSize {
     private static final int PARTITION_BYTES = 92;
     private static final int REPLICA_BYTES = 6;
     private static final int BROKER_BYTES = 2_048;
+    private static final int CHECKPOINT_BYTES = 160;
 
     private MetadataSize() {}
 
@@ -41,6 +42,11 @@ public final class MetadataSize {
 
     public static long of(BrokerTraitsRecord traits) {
         return of(traits.getRack()) + of(traits.getTags().getTagsMap());
+    }
+
+    /** Rounds the value up to a power of two, so that a cursor which gains a digit rarely meets a full quota. */
+    public static long ofCheckpoint(int valueBytes) {
+        return CHECKPOINT_BYTES + 4L * Integer.highestOneBit(Math.max(16, valueBytes) - 1);
     }
 
     private static long of(Map<String, String> labels) {

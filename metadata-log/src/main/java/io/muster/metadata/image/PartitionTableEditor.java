@@ -1,5 +1,6 @@
 package io.muster.metadata.image;
 
+import io.muster.log.v1.CheckpointsRecord;
 import io.muster.log.v1.PartitionLoadRecord;
 import io.muster.log.v1.PinRecord;
 import io.muster.metadata.image.resource.Resource;
@@ -20,6 +21,7 @@ final class PartitionTableEditor {
     private PartitionTable.@Nullable Edit table;
     private @Nullable RoaringBitmap freeSlots;
     private final PartitionSetsEdit sets;
+    private Checkpoints checkpoints;
     private final IntTable<WorkEdit> work = new IntTable<>();
     private final List<WorkEdit> edited = new ArrayList<>();
     private final List<ImageDelta.PartitionChange> changes = new ArrayList<>();
@@ -69,6 +71,7 @@ final class PartitionTableEditor {
     PartitionTableEditor(MetadataImage before) {
         this.before = before;
         this.sets = new PartitionSetsEdit(before.sets);
+        this.checkpoints = before.checkpoints;
         this.allocates = !before.isExcerpt();
         this.size = before.table.size();
     }
@@ -173,6 +176,7 @@ final class PartitionTableEditor {
         countLeader(old.leader(), -1);
         noteReleasing(old.releasing(), PartitionState.NONE, slot);
         sets.update(slot, old, null);
+        clearCheckpoint(slot);
         changes.add(new ImageDelta.PartitionChange(old, null));
     }
 
@@ -190,6 +194,42 @@ final class PartitionTableEditor {
             get(slot); // it must exist
         }
         sets.load(record);
+    }
+
+    /** @param timestampMs of the batch; rows of a snapshot or an excerpt have their own */
+    void checkpoints(CheckpointsRecord record, long timestampMs) {
+        int rows = record.getSlotsCount();
+        boolean isRestored = record.getTimestampsMsCount() > 0;
+        InvariantViolation.check(
+                record.getValuesCount() == rows
+                        && record.getLeaderEpochsCount() == rows
+                        && record.getSequencesCount() == rows
+                        && (!isRestored || record.getTimestampsMsCount() == rows),
+                "the columns of %d checkpoints differ in length",
+                rows);
+        for (int i = 0; i < rows; i++) {
+            PartitionState state = get(record.getSlots(i));
+            long epoch = record.getLeaderEpochs(i);
+            if (!isRestored && epoch != 0 && epoch != state.leaderEpoch()) {
+                throw new InvariantViolation(state + ": a checkpoint was saved at leader epoch " + epoch);
+            }
+            checkpoints = checkpoints.with(
+                    state.slot(),
+                    new Checkpoint(
+                            record.getValues(i),
+                            epoch,
+                            record.getSequences(i),
+                            isRestored ? record.getTimestampsMs(i) : timestampMs));
+        }
+        record.getClearedSlotsList().forEach(this::clearCheckpoint);
+    }
+
+    void clearCheckpoint(int slot) {
+        checkpoints = checkpoints.without(slot);
+    }
+
+    Checkpoints checkpoints() {
+        return checkpoints;
     }
 
     /** Extends the table with free slots to {@code newSize}, if it is shorter. */

@@ -156,10 +156,26 @@ enum DownStep {
     /** Checkpoints do not affect routes. */
     FROM_8 {
         @Override
-        void record(Record.Builder record) {}
+        void record(Record.Builder record) {
+            record.clearCheckpoints();
+        }
 
         @Override
-        void chunk(SnapshotChunk.Builder chunk) {}
+        void chunk(SnapshotChunk.Builder chunk) {
+            chunk.clearCheckpoints();
+        }
+
+        @Override
+        void header(SnapshotHeader.Builder header) {
+            header.clearTrailingCheckpointBatches();
+        }
+
+        @Override
+        void batch(Batch.Builder batch) {
+            if (batch.getCause().getKind() == CauseKind.CHECKPOINT) {
+                batch.getCauseBuilder().setKind(CauseKind.CLOCK);
+            }
+        }
     };
 
     static DownStep from(int level) {

@@ -82,10 +82,13 @@ public enum Feature {
      */
     public void require(int formatLevel) {
         if (!isIn(formatLevel)) {
-            throw new MusterException(
-                    ErrorCode.FAILED_PRECONDITION,
-                    "This needs format level " + level + " and the cluster is at " + formatLevel
-                            + ". When every node runs this version, raise it with 'muster features finalize'.");
+            throw new MusterException(ErrorCode.FAILED_PRECONDITION, missingIn(formatLevel));
         }
+    }
+
+    /** The message for a log whose format level lacks it. */
+    public String missingIn(int formatLevel) {
+        return "This needs format level " + level + " and the cluster is at " + formatLevel
+                + ". When every node runs this version, raise it with 'muster features finalize'.";
     }
 }

@@ -6,10 +6,14 @@ import io.muster.agent.Ownership.Hold;
 import io.muster.agent.Partition;
 import io.muster.agent.ReadySet;
 import io.muster.agent.ResourceDetails;
+import io.muster.agent.core.CheckpointHandle;
 import io.muster.task.Waits;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -43,6 +47,8 @@ public final class FakeOwnership implements Ownership {
     private volatile Map<String, String> properties = Map.of();
 
     private volatile @Nullable FakeReplicas replicas;
+    private byte @Nullable [] checkpoint;
+    private boolean isHandingOver;
 
     private FakeOwnership(Partition partition, long epoch) {
         this.partition = partition;
@@ -56,7 +62,19 @@ public final class FakeOwnership implements Ownership {
 
     /** Simulates lease expiry or a revocation: the ownership becomes permanently invalid. Running actions continue. */
     public void end() {
-        invalidate();
+        end(false);
+    }
+
+    /** Simulates a planned hand-over: like {@link #end}, but checkpoints are still saved, as in {@code release}, until {@link #end} is called. */
+    public void handOver() {
+        end(true);
+    }
+
+    private void end(boolean acceptsSaves) {
+        synchronized (this) {
+            isHandingOver = acceptsSaves && (valid || isHandingOver);
+            invalidate();
+        }
         FakeReplicas replicated = replicas;
         if (replicated != null) {
             replicated.end();
@@ -132,6 +150,29 @@ public final class FakeOwnership implements Ownership {
         return this;
     }
 
+    /** Sets the checkpoint that an earlier owner has saved. */
+    public synchronized FakeOwnership withCheckpoint(byte[] value) {
+        CheckpointHandle.checkSize(this, value);
+        checkpoint = value.clone();
+        return this;
+    }
+
+    @Override
+    public synchronized Optional<byte[]> checkpoint() {
+        return Optional.ofNullable(checkpoint).map(byte[]::clone);
+    }
+
+    /** Commits immediately, unless the test has ended the ownership. */
+    @Override
+    public synchronized CompletionStage<Void> saveCheckpoint(byte[] value) {
+        CheckpointHandle.checkSize(this, value);
+        if (!valid && !suspended && !isHandingOver) {
+            return CompletableFuture.failedStage(new NotOwnerException(this, "the test has ended it"));
+        }
+        checkpoint = value.clone();
+        return CompletableFuture.completedStage(null);
+    }
+
     /** The load that was reported last; 1 if none was. */
     public double load() {
         return load;
@@ -165,7 +206,7 @@ public final class FakeOwnership implements Ownership {
     public void giveUp(String reason) {
         if (valid || isSuspended()) {
             givenUpFor = reason;
-            end();
+            handOver();
         }
     }
 

@@ -1,5 +1,6 @@
 package io.muster.testkit;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,13 +11,19 @@ import ch.qos.logback.core.read.ListAppender;
 import io.muster.Workloads;
 import io.muster.agent.Workload;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 @Timeout(60)
@@ -65,6 +72,78 @@ class PeriodicWorkloadTest {
 
         mayEnd.release();
         assertThat(runs.take()).isEqualTo(8);
+    }
+
+    private Workload hourly(Workloads.Job job) {
+        return Workloads.periodicWithCheckpoint(scheduler, Duration.ofHours(1), job);
+    }
+
+    private long minutesToNextRun() {
+        return scheduler.getQueue().stream()
+                .map(task -> (ScheduledFuture<?>) task)
+                .filter(task -> !task.isCancelled())
+                .mapToLong(task -> Math.round(task.getDelay(TimeUnit.SECONDS) / 60.0))
+                .min()
+                .orElseThrow();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-20, 40", "100000, 60"})
+    void aNewOwnerWaitsForTheRestOfThePauseAndNeverLonger(long storedMinutesAhead, long waitMinutes) throws Exception {
+        Instant stored = Instant.now().plus(Duration.ofMinutes(storedMinutesAhead));
+
+        hourly(owner -> runs.add(1)).lead(ownership.withCheckpoint(stored.toString().getBytes(UTF_8)));
+
+        assertThat(minutesToNextRun()).isEqualTo(waitMinutes);
+        assertThat(runs).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"2020-01-01T00:00:00Z", "-999999999-01-01T00:00:00Z", "not a time", ""})
+    void anOverdueJobRunsAtOnceAndSavesItsTimeEvenIfItIsReleasedMeanwhile(String stored) throws Exception {
+        Instant before = Instant.now();
+
+        hourly(owner -> ownership.handOver()).lead(ownership.withCheckpoint(stored.getBytes(UTF_8)));
+        scheduler.submit(() -> {}).get();
+
+        assertThat(Instant.parse(new String(ownership.checkpoint().orElseThrow(), UTF_8)))
+                .isAfterOrEqualTo(before);
+    }
+
+    @Test
+    void neitherAFailedRunNorTheOtherFormSaves() throws Exception {
+        hourly(owner -> {
+                    runs.add(1);
+                    throw new IllegalStateException("the database is down");
+                })
+                .lead(ownership);
+        Workloads.periodic(scheduler, Duration.ofHours(1), owner -> runs.add(2)).lead(ownership);
+        scheduler.submit(() -> {}).get();
+
+        assertThat(runs).containsExactly(1, 2);
+        assertThat(ownership.checkpoint()).isEmpty();
+    }
+
+    @Test
+    void afterACancelledHandOverTheNewOwnershipSavesTheRun() throws Exception {
+        Semaphore mayEnd = new Semaphore(0);
+        Workload workload = hourly(owner -> {
+            runs.add((int) owner.epoch());
+            mayEnd.acquire();
+        });
+        FakeOwnership next = FakeOwnership.of("report", 0, 8);
+        workload.lead(ownership);
+        runs.take();
+        ownership.end();
+        workload.release(ownership, Duration.ZERO);
+        workload.lead(next);
+
+        mayEnd.release();
+        scheduler.submit(() -> {}).get();
+
+        assertThat(next.checkpoint()).isPresent();
+        assertThat(runs).isEmpty();
+        assertThat(minutesToNextRun()).isEqualTo(60);
     }
 
     @Test

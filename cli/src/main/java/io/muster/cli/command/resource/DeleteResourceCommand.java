@@ -12,6 +12,7 @@ import io.muster.rpc.v1.DeleteResourceRequest;
 import io.muster.rpc.v1.ListResourcesRequest;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -22,7 +23,7 @@ import picocli.CommandLine.Parameters;
         name = "delete",
         description = {
             "Delete a resource and its partitions.",
-            "The brokers delete the data of a durable resource, so on a terminal this asks first."
+            "The brokers delete the data of a durable resource, and checkpoints are lost, so on a terminal this asks first."
         })
 final class DeleteResourceCommand extends ChangeCommand {
     @Parameters(paramLabel = "NAME", description = "The resource.")
@@ -36,22 +37,26 @@ final class DeleteResourceCommand extends ChangeCommand {
     @Override
     protected int run(MusterAdmin admin, Screen out) throws InterruptedException {
         if (!isConfirmed && !change.isDryRun()) {
-            out.keyboard().filter(keyboard -> isDurable(admin)).ifPresent(this::confirm);
+            out.keyboard().ifPresent(keyboard -> loss(admin).ifPresent(loss -> confirm(keyboard, loss)));
         }
         return super.run(admin, out);
     }
 
-    private boolean isDurable(MusterAdmin admin) {
+    /** What the deletion destroys, as a clause; empty for a resource without state. */
+    private Optional<String> loss(MusterAdmin admin) {
         ListResourcesRequest newest =
                 ListResourcesRequest.newBuilder().setName(name).setStrict(true).build();
         return Answers.await(admin.listResources(newest)).getResourcesList().stream()
-                .anyMatch(resource ->
-                        resource.getName().equals(name) && resource.getStateKind() == StateKind.STATE_DURABLE);
+                .filter(resource -> resource.getName().equals(name))
+                .filter(resource -> resource.getStateKind() == StateKind.STATE_DURABLE || resource.getHasCheckpoints())
+                .map(resource -> resource.getStateKind() == StateKind.STATE_DURABLE
+                        ? "is durable: the brokers will delete all of its data"
+                        : "has checkpoints, which will be deleted")
+                .findAny();
     }
 
-    private void confirm(BufferedReader keyboard) {
-        err().print("Resource " + name
-                + " is durable: the brokers will delete all of its data. Type its name to confirm: ");
+    private void confirm(BufferedReader keyboard, String loss) {
+        err().print("Resource " + name + " " + loss + ". Type its name to confirm: ");
         err().flush();
         String refusal =
                 "Resource " + name + " was not deleted: its name was not confirmed. '--yes' skips the question.";

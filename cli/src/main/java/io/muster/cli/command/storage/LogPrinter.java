@@ -5,6 +5,7 @@ import com.google.gson.JsonParser;
 import io.muster.cli.command.Labels;
 import io.muster.cli.output.Json;
 import io.muster.log.v1.Batch;
+import io.muster.log.v1.CheckpointsRecord;
 import io.muster.log.v1.LogEntry;
 import io.muster.log.v1.PartitionLoadRecord;
 import io.muster.log.v1.Record;
@@ -112,6 +113,15 @@ abstract class LogPrinter implements Consumer<Item>, AutoCloseable {
         out.flush();
     }
 
+    /** A dump is shared in bug reports, and the values of checkpoints are the application's data. */
+    private static Record withoutValues(Record record) {
+        return record.hasCheckpoints()
+                ? record.toBuilder()
+                        .setCheckpoints(record.getCheckpoints().toBuilder().clearValues())
+                        .build()
+                : record;
+    }
+
     /** Text output. */
     static final class AsText extends LogPrinter {
         AsText(PrintWriter out, long from, boolean all) {
@@ -153,7 +163,11 @@ abstract class LogPrinter implements Consumer<Item>, AutoCloseable {
                     loads(record.getPartitionLoad(), applied);
                     continue;
                 }
-                out.println("    " + Json.compact(record));
+                if (applied != null && record.hasCheckpoints()) {
+                    checkpoints(record.getCheckpoints(), applied.after());
+                    continue;
+                }
+                out.println("    " + Json.compact(withoutValues(record)));
             }
             if (applied != null) {
                 applied.delta().created().forEach(this::resource);
@@ -169,6 +183,16 @@ abstract class LogPrinter implements Consumer<Item>, AutoCloseable {
                     : (suspect.getParked() ? "parked" : "suspected") + "  failures in a row " + suspect.getStrikes()
                             + ": " + suspect.getReason();
             out.println("    " + state.name() + "  " + what);
+        }
+
+        private void checkpoints(CheckpointsRecord record, MetadataImage after) {
+            for (int i = 0; i < record.getSlotsCount(); i++) {
+                out.println("    " + after.partitionAt(record.getSlots(i)).name() + "  checkpoint of "
+                        + record.getValues(i).size() + " bytes");
+            }
+            for (int slot : record.getClearedSlotsList()) {
+                out.println("    " + after.partitionAt(slot).name() + "  checkpoint cleared");
+            }
         }
 
         private void loads(PartitionLoadRecord record, Applied applied) {
@@ -312,7 +336,9 @@ abstract class LogPrinter implements Consumer<Item>, AutoCloseable {
         protected void batch(Item.Entry entry, Batch batch, @Nullable Applied applied) {
             JsonObject json = item("batch", entry.index(), entry.term());
             json.addProperty("counts", applied != null);
-            json.add("batch", JsonParser.parseString(Json.of(batch)));
+            Batch.Builder shown = batch.toBuilder().clearRecords();
+            batch.getRecordsList().forEach(record -> shown.addRecords(withoutValues(record)));
+            json.add("batch", JsonParser.parseString(Json.of(shown.build())));
             print(json);
         }
 

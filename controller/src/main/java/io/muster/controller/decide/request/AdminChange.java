@@ -66,7 +66,9 @@ public record AdminChange<R extends Message>(AdminCommand<R> change, ChangeOptio
             checkRemembered(image);
         }
         // The client's offset is the image's next offset, as every reply prints it; 0 asks for nothing.
-        if (options.getExpectedOffset() != 0 && options.getExpectedOffset() != image.nextOffset()) {
+        // Saved checkpoints do not count as a change.
+        long expected = options.getExpectedOffset();
+        if (expected != 0 && (expected < image.changeOffset() || expected > image.nextOffset())) {
             throw new MusterException(
                     ErrorCode.FAILED_PRECONDITION,
                     "The change expects the cluster at offset " + options.getExpectedOffset() + " but it is at "

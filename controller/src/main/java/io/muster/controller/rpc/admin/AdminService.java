@@ -3,6 +3,8 @@ package io.muster.controller.rpc.admin;
 import io.grpc.stub.StreamObserver;
 import io.muster.config.SecurityKeys;
 import io.muster.controller.decide.balance.PauseBalance;
+import io.muster.controller.decide.checkpoint.ClearCheckpoints;
+import io.muster.controller.decide.checkpoint.SetCheckpoint;
 import io.muster.controller.decide.cluster.FinalizeLevel;
 import io.muster.controller.decide.cluster.LiftHold;
 import io.muster.controller.decide.cluster.SetRevocation;
@@ -34,6 +36,7 @@ import io.muster.rpc.v1.CancelVoterChangeRequest;
 import io.muster.rpc.v1.ChangeOperationRequest;
 import io.muster.rpc.v1.ChangeReply;
 import io.muster.rpc.v1.ChangeVotersRequest;
+import io.muster.rpc.v1.ClearCheckpointsRequest;
 import io.muster.rpc.v1.CreateResourceReply;
 import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.DeleteResourceRequest;
@@ -61,6 +64,8 @@ import io.muster.rpc.v1.FreeBrokerIdRequest;
 import io.muster.rpc.v1.LiftFencingHoldRequest;
 import io.muster.rpc.v1.ListBrokersReply;
 import io.muster.rpc.v1.ListBrokersRequest;
+import io.muster.rpc.v1.ListCheckpointsReply;
+import io.muster.rpc.v1.ListCheckpointsRequest;
 import io.muster.rpc.v1.ListOperationsReply;
 import io.muster.rpc.v1.ListOperationsRequest;
 import io.muster.rpc.v1.ListPartitionsReply;
@@ -83,6 +88,7 @@ import io.muster.rpc.v1.ReplayHistoryRequest;
 import io.muster.rpc.v1.SetBrokerCordonRequest;
 import io.muster.rpc.v1.SetBrokerFenceRequest;
 import io.muster.rpc.v1.SetBrokerTraitsRequest;
+import io.muster.rpc.v1.SetCheckpointRequest;
 import io.muster.rpc.v1.SetRevocationRequest;
 import io.muster.rpc.v1.SetSettingsRequest;
 import io.muster.rpc.v1.StartOperationRequest;
@@ -171,6 +177,21 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
     @Override
     public void releasePartition(ReleasePartitionRequest request, StreamObserver<ChangeReply> reply) {
         changes.change(new ReleasePartition(request), request.getOptions(), reply);
+    }
+
+    @Override
+    public void listCheckpoints(ListCheckpointsRequest request, StreamObserver<ListCheckpointsReply> reply) {
+        resources.listCheckpoints(request, reply);
+    }
+
+    @Override
+    public void setCheckpoint(SetCheckpointRequest request, StreamObserver<ChangeReply> reply) {
+        changes.change(new SetCheckpoint(request), request.getOptions(), reply);
+    }
+
+    @Override
+    public void clearCheckpoints(ClearCheckpointsRequest request, StreamObserver<ChangeReply> reply) {
+        changes.change(new ClearCheckpoints(request), request.getOptions(), reply);
     }
 
     @Override

@@ -18,6 +18,8 @@ import io.muster.rpc.v1.DescribeResourceReply;
 import io.muster.rpc.v1.DescribeResourceRequest;
 import io.muster.rpc.v1.ExplainPartitionReply;
 import io.muster.rpc.v1.ExplainPartitionRequest;
+import io.muster.rpc.v1.ListCheckpointsReply;
+import io.muster.rpc.v1.ListCheckpointsRequest;
 import io.muster.rpc.v1.ListPartitionsReply;
 import io.muster.rpc.v1.ListPartitionsRequest;
 import io.muster.rpc.v1.ListResourcesReply;
@@ -99,6 +101,10 @@ final class ResourceQueries {
             begun.complete(listing);
             listing.run();
         });
+    }
+
+    void listCheckpoints(ListCheckpointsRequest request, StreamObserver<ListCheckpointsReply> reply) {
+        reads.read(request.getStrict(), reply, image -> CheckpointListing.page(image, request));
     }
 
     void explainPartition(ExplainPartitionRequest request, StreamObserver<ExplainPartitionReply> reply) {

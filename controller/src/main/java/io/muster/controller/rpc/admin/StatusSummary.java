@@ -165,6 +165,10 @@ public final class StatusSummary implements LogListener {
                 .filter(Resource::isDurable)
                 .limit(RESOURCES_SHOWN)
                 .forEach(resource -> status.addPausedDurableResources(resource.name()));
+        image.resourceIndex().paused().stream()
+                .filter(resource -> !resource.isDurable() && image.checkpoints().anyIn(resource))
+                .limit(RESOURCES_SHOWN)
+                .forEach(resource -> status.addPausedCheckpointResources(resource.name()));
         int[] brokers =
                 status.getBrokersList().stream().mapToInt(BrokerInfo::getId).toArray();
         for (Resource resource : image.resourceIndex().largest(RESOURCES_SHOWN)) {

@@ -25,6 +25,8 @@ public final class FeedRing implements LogListener {
 
     /** What a batch takes in memory beyond its bytes on the wire: objects for it, its cause and its first record. */
     private static final int OVERHEAD_BYTES = 512;
+    /** The same for one row of checkpoints. */
+    private static final int CHECKPOINT_BYTES = 64;
 
     private final MetadataLog log;
     private final long maxBytes;
@@ -106,7 +108,9 @@ public final class FeedRing implements LogListener {
 
     private static long cost(Batch batch) {
         long labels = 0;
+        long checkpoints = 0;
         for (var record : batch.getRecordsList()) {
+            checkpoints += record.getCheckpoints().getSlotsCount();
             labels += record.getResource().getPropertiesCount()
                     + record.getResource().getRequiredTagsCount()
                     + record.getResourcePolicy().getPropertiesCount()
@@ -116,7 +120,7 @@ public final class FeedRing implements LogListener {
                     + record.getBrokerEndpoints().getEndpointsCount()
                     + record.getBrokerTraits().getTags().getTagsCount();
         }
-        return OVERHEAD_BYTES + labels * MetadataSize.LABEL_BYTES + batch.getSerializedSize();
+        return OVERHEAD_BYTES + labels * MetadataSize.LABEL_BYTES + checkpoints * CHECKPOINT_BYTES + batch.getSerializedSize();
     }
 
     private int slot(long offset) {

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -60,7 +61,9 @@ final class HistoryFilter {
     boolean accepts(HistoryChange change) {
         CauseKind kind = change.getCause().getKind();
         return kind != CauseKind.CLOCK
-                && (wanted.getKindsCount() == 0 || wanted.getKindsList().contains(kind))
+                && (wanted.getKindsCount() == 0
+                        ? kind != CauseKind.CHECKPOINT
+                        : wanted.getKindsList().contains(kind))
                 && isActor.test(change.getCause().getActor())
                 && change.getOffset() >= wanted.getFromOffset()
                 && change.getTimestampMs() >= wanted.getSinceMs();
@@ -178,6 +181,10 @@ final class HistoryFilter {
                 .filter(state -> state.resource().name().equals(name))
                 .count();
         Sentences.addCount(effects, (int) loads, "partition", "changed load");
+        long checkpoints = checkpointSlots(applied)
+                .filter(slot -> applied.after().partitionAt(slot).resource().name().equals(name))
+                .count();
+        Sentences.addCount(effects, (int) checkpoints, "checkpoint", "changed");
         int changed = 0;
         int leaders = 0;
         int created = 0;
@@ -205,7 +212,7 @@ final class HistoryFilter {
             effects.add("lost its last " + Sentences.count(deleted, "partition"));
         }
         Sentences.addCount(effects, changed, "partition", "changed, " + leaders + " of them the leader");
-        return concerns || loads + changed + created + deleted > 0;
+        return concerns || loads + checkpoints + changed + created + deleted > 0;
     }
 
     /** The partitions whose load was reported. */
@@ -214,6 +221,14 @@ final class HistoryFilter {
                 .filter(Record::hasPartitionLoad)
                 .flatMapToInt(record -> PartitionLoads.slots(record.getPartitionLoad()))
                 .mapToObj(applied.after()::partitionAt);
+    }
+
+    /** The slots whose checkpoint was saved, set or cleared. */
+    private static IntStream checkpointSlots(Applied applied) {
+        return applied.batch().getRecordsList().stream()
+                .map(Record::getCheckpoints)
+                .flatMap(rows -> Stream.concat(rows.getSlotsList().stream(), rows.getClearedSlotsList().stream()))
+                .mapToInt(Integer::intValue);
     }
 
     private static boolean partition(Applied applied, String name, int number, List<String> effects) {
@@ -231,6 +246,14 @@ final class HistoryFilter {
                                 : "pinned to " + record.getPin().getReplicasList());
                 concerns = true;
             }
+        }
+        if (checkpointSlots(applied).anyMatch(changed -> changed == slot)) {
+            effects.add(applied.after()
+                    .checkpoints()
+                    .at(slot)
+                    .map(now -> "checkpoint of " + Sentences.count(now.value().size(), "byte"))
+                    .orElse("checkpoint cleared"));
+            concerns = true;
         }
         if (loads(applied).anyMatch(state -> state.slot() == slot)) {
             effects.add("load " + applied.before().sets().loads().of(slot) + " -> "

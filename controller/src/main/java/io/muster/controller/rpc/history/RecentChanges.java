@@ -30,6 +30,9 @@ public final class RecentChanges {
     private final Map<Integer, HistoryChange> ofBrokers = new HashMap<>();
 
     public void add(Applied applied) {
+        if (applied.batch().getCause().getKind() == CauseKind.CHECKPOINT) {
+            return; // steady saves would displace all other changes within minutes
+        }
         HistoryChange change = HistoryFilter.change(applied, NamedPartitions.of(applied, state -> true));
         keep(all, change, KEPT);
         if (!Causes.isRoutine(change.getCause())) {

@@ -38,6 +38,11 @@ public final class RouteBoard implements FeedListener, RouteSource, AutoCloseabl
         return new ImageRoutes(own.nextOffset() > other.nextOffset() ? own : other);
     }
 
+    /** An offset of the routes that saved checkpoints do not advance. Routes with the same one differ in nothing but their offset. */
+    public static long changeOffsetOf(Routes routes) {
+        return routes instanceof ImageRoutes shown ? shown.image().changeOffset() : routes.offset();
+    }
+
     /** The routes that an image shows. */
     public static Routes routesOf(MetadataImage image) {
         return new ImageRoutes(image);

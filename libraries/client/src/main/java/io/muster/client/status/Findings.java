@@ -90,6 +90,7 @@ public final class Findings {
             findings.data(report.getCluster());
             findings.waitingMoves(report.getCluster());
             findings.paused(report.getCluster().getPausedDurableResourcesList());
+            findings.pausedWithCheckpoints(report.getCluster().getPausedCheckpointResourcesList());
             report.getCluster().getTroublesList().forEach(trouble -> findings.partitions(trouble, report.getCluster()));
         }
         findings.nodes(report.getNodesList(), nowMs);
@@ -272,6 +273,18 @@ public final class Findings {
                             + " paused and not served. After a restore or a recovery, check where the data is"
                             + " (docs/backup.md), then run 'muster resources resume'.",
                     "muster partitions list --resource " + resources.get(0),
+                    "");
+        }
+    }
+
+    private void pausedWithCheckpoints(List<String> resources) {
+        if (!resources.isEmpty()) {
+            add(
+                    WARNING,
+                    named("Resource", resources) + (resources.size() == 1 ? " is" : " are")
+                            + " paused and not served. A restore or a recovery rewinds checkpoints, so check them"
+                            + " (docs/checkpoints.md), then run 'muster resources resume'.",
+                    "muster checkpoints list " + resources.get(0),
                     "");
         }
     }

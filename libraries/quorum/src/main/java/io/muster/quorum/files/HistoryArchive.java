@@ -24,8 +24,13 @@ import java.util.Map;
 public final class HistoryArchive {
     private static final SafeLogger LOG = SafeLogger.of(HistoryArchive.class);
 
+    private static final long DAY_MS = 24 * 3_600_000L;
+    /** An operator who sets a lower limit expects a short history. */
+    private static final long WARNING_BYTES_MIN = 64L << 20;
+
     private final Path raftDirectory;
     private final HistoryRetention retention;
+    private boolean hasWarned;
 
     public HistoryArchive(Path raftDirectory, HistoryRetention retention) {
         this.raftDirectory = raftDirectory;
@@ -89,6 +94,7 @@ public final class HistoryArchive {
                 bytes += open.read(source, FileChannel::size);
             }
             if (bytes > retention.bytes()) {
+                warnIfShort(nowMs - start.point().timestampMs());
                 break;
             }
             wanted.putAll(files);
@@ -98,6 +104,16 @@ public final class HistoryArchive {
             lastIndex = start.index();
         }
         return wanted;
+    }
+
+    private void warnIfShort(long keptMs) {
+        if (!hasWarned && keptMs < Math.min(DAY_MS, retention.ms()) && retention.bytes() >= WARNING_BYTES_MIN) {
+            hasWarned = true;
+            LOG.warn(
+                    "The history reaches back less than {} minutes, because it has filled history.retention.bytes. Raise that"
+                            + " limit, or save checkpoints less often.",
+                    keptMs / 60_000 + 1);
+        }
     }
 
     /** The snapshot of {@code start}, and the segments after it that end at or before {@code lastIndex}. */

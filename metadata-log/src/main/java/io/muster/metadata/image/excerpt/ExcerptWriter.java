@@ -1,6 +1,7 @@
 package io.muster.metadata.image.excerpt;
 
 import io.muster.log.v1.BrokerRecord;
+import io.muster.log.v1.CheckpointsRecord;
 import io.muster.log.v1.Excerpt;
 import io.muster.log.v1.PartitionChangesRecord;
 import io.muster.log.v1.ResourceRecord;
@@ -8,6 +9,7 @@ import io.muster.log.v1.RevocationList;
 import io.muster.log.v1.SnapshotChunk;
 import io.muster.log.v1.SnapshotHeader;
 import io.muster.metadata.image.BrokerWork;
+import io.muster.metadata.image.Checkpoint;
 import io.muster.metadata.image.ImageWriter;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionChanges;
@@ -29,7 +31,7 @@ import org.roaringbitmap.PeekableIntIterator;
 public final class ExcerptWriter implements Iterator<Excerpt> {
     /** Partitions in one piece: about 100 kB of them. */
     public static final int PARTITIONS_PER_PIECE = 8192;
-    /** Brokers and resources in one piece; each may have 16 kB of tags. */
+    /** Brokers, resources and checkpoints in one piece; the first two may have 16 kB of tags. */
     private static final int RECORD_BYTES_PER_PIECE = 1 << 20;
 
     private final MetadataImage image;
@@ -118,6 +120,7 @@ public final class ExcerptWriter implements Iterator<Excerpt> {
         Set<Long> resources = new HashSet<>();
         List<Suspect> suspects = new ArrayList<>();
         PartitionChangesRecord.Builder rows = PartitionChangesRecord.newBuilder();
+        CheckpointsRecord.Builder checkpoints = CheckpointsRecord.newBuilder();
         int previous = 0;
         for (int n = 0; n < PARTITIONS_PER_PIECE && bytes < RECORD_BYTES_PER_PIECE && slots.hasNext(); n++) {
             int slot = slots.next();
@@ -132,9 +135,18 @@ public final class ExcerptWriter implements Iterator<Excerpt> {
                 bytes += resource(piece, state);
             }
             image.suspect(slot).ifPresent(suspects::add);
+            Checkpoint checkpoint = image.checkpoints().at(slot).orElse(null);
+            // It arrives with the grant. Later saves are the broker's own, so they are not sent back.
+            if (checkpoint != null && state.leader() == broker) {
+                checkpoint.appendTo(checkpoints, slot);
+                bytes += checkpoint.value().size();
+            }
         }
         if (rows.getSlotDeltasCount() > 0) {
             piece.addChunks(SnapshotChunk.newBuilder().setPartitions(rows));
+        }
+        if (checkpoints.getSlotsCount() > 0) {
+            piece.addChunks(SnapshotChunk.newBuilder().setCheckpoints(checkpoints));
         }
         for (Suspect suspect : suspects) {
             piece.addChunks(SnapshotChunk.newBuilder().setSuspect(suspect.toRecord()));

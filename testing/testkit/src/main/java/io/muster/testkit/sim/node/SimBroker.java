@@ -26,6 +26,7 @@ import io.muster.testkit.sim.work.BrokerWork;
 import io.muster.testkit.sim.work.CallFaults;
 import io.muster.testkit.sim.work.CallFaults.WorkFailure;
 import io.muster.testkit.sim.work.CallJournal;
+import io.muster.testkit.sim.work.SimCheckpoints;
 import io.muster.testkit.sim.work.SimFeature;
 import io.muster.testkit.sim.work.SimWork;
 import io.muster.testkit.sim.work.WorkHost;
@@ -82,6 +83,7 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
     private final Alarm tick;
     private final BrokerWork work;
     private final CallFaults faults;
+    private final SimCheckpoints checkpoints;
     private final WorkRecord workRecord = new WorkRecord(this::nowNs);
 
     /** The calls that the last process was running when it died, until the controller has received them. */
@@ -133,6 +135,7 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
         LongSupplier now = bugs.leasesOutliveSleep() ? clock::nowNs : agentClock;
         SplittableRandom jitter = random.split();
         this.faults = work.faults();
+        this.checkpoints = work.checkpoints();
         this.work = work.start(new Host(), world, clock, shared.checks()::failed, random);
         this.core = new AgentCore(
                 configured.data(this.work.data()).build(),
@@ -509,7 +512,7 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
 
     @Override
     public void ownershipChanged(OwnershipHandle ownership) {
-        if (core.image()
+        if (!checkpoints.isSaving() && core.image()
                 .partition(
                         ownership.partition().resourceId(),
                         ownership.partition().number())
@@ -537,6 +540,7 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
     public void released(Ownership ownership, ReleaseOutcome outcome, long sinceClosedNs) {
         world.trace(() -> "broker " + id() + " gave up " + ownership.partition() + "@" + ownership.epoch());
         invariants.released(id(), ownership);
+        work.released(ownership, outcome);
     }
 
     @Override

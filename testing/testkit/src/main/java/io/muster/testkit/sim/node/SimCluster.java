@@ -17,6 +17,7 @@ import io.muster.testkit.invariant.Invariants;
 import io.muster.testkit.sim.quorum.SimQuorum;
 import io.muster.testkit.sim.work.CallFaults;
 import io.muster.testkit.sim.work.SimApplication;
+import io.muster.testkit.sim.work.SimCheckpoints;
 import io.muster.testkit.sim.work.SimData;
 import io.muster.testkit.sim.work.SimFeature;
 import io.muster.testkit.sim.work.SimFeatures;
@@ -92,6 +93,7 @@ public final class SimCluster {
                 new CallFaults(),
                 new SlowCalls(shape.seed(), settings.common(), features),
                 new SimData(world, checks.invariants(), features),
+                new SimCheckpoints(checks.invariants(), features),
                 checks.invariants(),
                 bugs);
         Consumer<Applied> observer = applied -> {
@@ -435,6 +437,10 @@ public final class SimCluster {
         startVoters(MetadataImage.EMPTY);
     }
 
+    public SimCheckpoints checkpoints() {
+        return work.checkpoints();
+    }
+
     public boolean isReformatted() {
         return reformatted;
     }
@@ -442,6 +448,7 @@ public final class SimCluster {
     private void startVoters(MetadataImage first) {
         quorum.beginGeneration(first);
         invariants().beginGeneration(quorum.memory().term(), first);
+        checkpoints().beginGeneration(first);
 
         quorumLost = false;
         voterIds().forEach(this::start);

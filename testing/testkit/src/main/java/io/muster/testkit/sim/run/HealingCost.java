@@ -4,6 +4,7 @@ import static io.muster.testkit.sim.run.GroundTruth.SECOND;
 
 import io.muster.controller.placement.Colocation;
 import io.muster.controller.placement.RecentFailures;
+import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.ImageDelta;
@@ -86,7 +87,8 @@ final class HealingCost {
     private void committed(Applied applied) {
         long seconds = (cluster.queue().nowNs() - startNs) / SECOND;
         long allowed = CHANGES + CHANGES_PER_MINUTE * seconds / 60;
-        if (applied.delta().partitions().isEmpty()) {
+        // The application saves when it releases a partition, and those changes are limited below.
+        if (applied.delta().partitions().isEmpty() && applied.batch().getCause().getKind() != CauseKind.CHECKPOINT) {
             otherBatches++;
             require.accept(
                     otherBatches <= allowed * cluster.nodeIds().size(),

@@ -84,7 +84,7 @@ record Mix(
         SplittableRandom random = new SplittableRandom(seed).split();
         Set<SimFeature> features = subset(
                 EnumSet.complementOf(
-                        EnumSet.of(SimFeature.SKIPPED_PREPARE, SimFeature.SLOW_CALLS, SimFeature.HANDLED_RESOURCES)),
+                        EnumSet.of(SimFeature.SKIPPED_PREPARE, SimFeature.SLOW_CALLS, SimFeature.HANDLED_RESOURCES, SimFeature.CHECKPOINTS)),
                 0.55,
                 random);
         features.removeAll(INCIDENTAL);
@@ -122,6 +122,9 @@ record Mix(
         // Below level 7 such a broker would get durable data, which then needs an operator.
         if (random.nextInt(3) == 0 && !features.contains(SimFeature.EARLIER_LEVEL)) {
             features.add(SimFeature.HANDLED_RESOURCES);
+        }
+        if (random.nextBoolean()) {
+            features.add(SimFeature.CHECKPOINTS);
         }
         return of(features, faults, commands).endingWith(incidents);
     }

@@ -184,8 +184,17 @@ final class Runbook {
 
     /** True if the resource is paused since a restore or a recovery, or a partition still has no chosen copy. */
     static boolean awaitsConfirmation(MetadataImage image, Resource resource) {
-        return unconfirmed(image, resource).stream()
-                .anyMatch(state -> resource.isPaused() || !state.isReady(state.target()));
+        return isPausedForCheckpoints(image, resource)
+                || unconfirmed(image, resource).stream()
+                        .anyMatch(state -> resource.isPaused() || !state.isReady(state.target()));
+    }
+
+    private static boolean isPausedForCheckpoints(MetadataImage image, Resource resource) {
+        return resource.isPaused()
+                && image.checkpoints().anyIn(resource)
+                && IntStream.range(0, resource.partitions())
+                        .mapToLong(p -> image.partitionAt(resource.slotOf(p)).leaderEpoch())
+                        .allMatch(epoch -> Generation.isUnconfirmed(resource.id(), epoch, image.nextOffset()));
     }
 
     private static List<PartitionState> unconfirmed(MetadataImage image, Resource resource) {

@@ -178,10 +178,12 @@ public final class Simulation {
             operator.start();
             nemesis.start();
             cluster.slowCalls().turn(true);
+            cluster.checkpoints().saveSteadily(true);
         }
         cluster.runFor((20 + random.nextInt(120)) * SECOND);
         nemesis.heal();
         cluster.slowCalls().turn(false);
+        cluster.checkpoints().saveSteadily(false);
         healedNs = cluster.queue().nowNs();
         operator.stop();
         converge("after the last fault");

@@ -6,6 +6,7 @@ import io.muster.agent.core.Callback;
 import io.muster.agent.core.CallbackKind;
 import io.muster.agent.core.LocalData;
 import io.muster.agent.core.PreparationHandle;
+import io.muster.agent.core.ReleaseOutcome;
 import java.io.IOException;
 import java.util.SplittableRandom;
 import java.util.concurrent.CancellationException;
@@ -89,6 +90,9 @@ public abstract class BrokerWork {
 
     /** The broker has become the owner of a partition. */
     public abstract void granted(Ownership ownership);
+
+    /** Nothing runs under the ownership any more. */
+    public void released(Ownership ownership, ReleaseOutcome outcome) {}
 
     /** Called from time to time, so that the owners do some work. */
     public abstract void turn();

@@ -13,15 +13,17 @@ final class GuardedActions {
     private final CallFaults faults;
     private final SlowCalls slow;
     private final CallJournal journal;
+    private final SimCheckpoints checkpoints;
     private final Set<Worker> workers = new HashSet<>();
 
     private record Worker(Ownership ownership, int number, long jobNs) {}
 
-    GuardedActions(WorkHost host, CallFaults faults, SlowCalls slow, CallJournal journal) {
+    GuardedActions(WorkHost host, CallFaults faults, SlowCalls slow, CallJournal journal, SimCheckpoints checkpoints) {
         this.host = host;
         this.faults = faults;
         this.slow = slow;
         this.journal = journal;
+        this.checkpoints = checkpoints;
     }
 
     /** The simulator has no thread that a guard could delay, so the application stands back by itself. */
@@ -73,6 +75,9 @@ final class GuardedActions {
         journal.actionBegan(ownership.partition(), beganNs);
         return () -> {
             journal.actionEnded(ownership.partition(), beganNs, host.process().nowNs());
+            if (checkpoints.isSteady() || !ownership.isValid()) {
+                checkpoints.save(ownership);
+            }
             hold.close();
         };
     }

@@ -7,6 +7,7 @@ import io.muster.agent.core.Callback;
 import io.muster.agent.core.CallbackKind;
 import io.muster.agent.core.LocalData;
 import io.muster.agent.core.PreparationHandle;
+import io.muster.agent.core.ReleaseOutcome;
 import io.muster.agent.core.UnfinishedLead;
 import io.muster.agent.work.Application;
 import io.muster.testkit.sim.work.ReplicaFaults.Defect;
@@ -42,6 +43,7 @@ final class MadeUpWork extends BrokerWork {
     private final LocalData data;
     private final SlowCalls slow;
     private final GuardedActions actions;
+    private final SimCheckpoints checkpoints;
 
     MadeUpWork(
             WorkHost host, SimWork work, LocalCopies copies, LocalLogs logs, LocalData data, SplittableRandom random) {
@@ -52,7 +54,22 @@ final class MadeUpWork extends BrokerWork {
         this.logs = logs;
         this.data = data;
         this.slow = work.slowCalls();
-        this.actions = new GuardedActions(host, work.faults(), slow, journal());
+        this.checkpoints = work.checkpoints();
+        this.actions = new GuardedActions(host, work.faults(), slow, journal(), checkpoints);
+        if (checkpoints.isEnabled()) {
+            saveSoon();
+        }
+    }
+
+    /** Saves the checkpoints of some partitions, at times faster than they commit. */
+    private void saveSoon() {
+        host.process().after(random.nextLong(random.nextBoolean() ? 50 * MS : 1500 * MS), () -> {
+            List<Ownership> owned = checkpoints.isSteady() ? host.ownerships() : List.of();
+            for (int i = 0; i < Math.min(owned.size(), WRITES_AT_ONCE); i++) {
+                checkpoints.save(owned.get(random.nextInt(owned.size())));
+            }
+            saveSoon();
+        });
     }
 
     @Override
@@ -124,6 +141,9 @@ final class MadeUpWork extends BrokerWork {
             if (logs.isReplicated(callback.partition())
                     && (failure == null || callback.kind() == CallbackKind.RELEASE)) {
                 callLog(callback);
+            }
+            if (callback.kind() == CallbackKind.RELEASE || callback.kind() == CallbackKind.BEFORE_RELEASE) {
+                checkpoints.save(Objects.requireNonNull(callback.ownership()));
             }
             if (led != null && failure == null) {
                 copies.lead(led);
@@ -234,10 +254,16 @@ final class MadeUpWork extends BrokerWork {
 
     @Override
     public void granted(Ownership ownership) {
+        checkpoints.granted(ownership);
         if (isBusy(ownership.partition())) {
             ownership.reportLoad(BUSY);
         }
         write(ownership);
+    }
+
+    @Override
+    public void released(Ownership ownership, ReleaseOutcome outcome) {
+        checkpoints.released(ownership, outcome, host.process());
     }
 
     /** Some partitions are busy for as long as they exist, whoever leads them. */

@@ -57,5 +57,7 @@ public enum SimFeature {
     /** A healthy call or guarded action has taken over a second; see {@link SlowCalls}. */
     SLOW_CALLS,
     /** A broker has registered without an application, or with one that handles only some resources. */
-    HANDLED_RESOURCES
+    HANDLED_RESOURCES,
+    /** The controller has stored or rejected a checkpoint; see {@link SimCheckpoints}. */
+    CHECKPOINTS
 }

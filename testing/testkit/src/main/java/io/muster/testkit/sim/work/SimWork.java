@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param faults the faults of calls into it
  * @param slowCalls the durations of its healthy calls
  * @param data the data of durable partitions
+ * @param checkpoints the checkpoints of the generated application
  * @param invariants has the newest committed image
  * @param bugs bugs that a test adds
  */
@@ -34,6 +35,7 @@ public record SimWork(
         CallFaults faults,
         SlowCalls slowCalls,
         SimData data,
+        SimCheckpoints checkpoints,
         Invariants invariants,
         WorkBugs bugs) {
     /**

@@ -6,6 +6,7 @@ import io.muster.controller.decide.Command;
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.balance.Balance;
+import io.muster.controller.decide.checkpoint.SaveCheckpoints;
 import io.muster.controller.decide.handover.ElectLeader;
 import io.muster.controller.decide.handover.GrantLeaderless;
 import io.muster.controller.decide.handover.ReportReady;
@@ -27,10 +28,13 @@ import io.muster.log.v1.Record;
 import io.muster.log.v1.ResourcePolicyRecord;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionChanges;
+import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.resource.Resource;
+import io.muster.rpc.v1.CheckpointSave;
 import io.muster.rpc.v1.PartitionRefs;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /** Controllers that decide wrongly. Stateless. */
@@ -51,6 +55,48 @@ final class DecisionBugs {
             return new Decision<>(decision.cause(), goesOn ? List.of() : decision.records(), decision.reply(), null);
         }
     };
+
+    /** A save counts as one of the partition's current owner, whoever has sent it. */
+    static final DecisionMaker ACCEPTS_STALE_SAVES = saving((image, report, save) -> image.partition(
+                    save.getResourceId(), save.getPartition())
+            .filter(state -> state.leader() != PartitionState.NONE && state.leaderEpoch() > save.getLeaderEpoch())
+            .map(state -> new SaveCheckpoints.Report(
+                    state.leader(),
+                    image.broker(state.leader()).orElseThrow().epoch(),
+                    List.of(save.toBuilder()
+                            .setLeaderEpoch(state.leaderEpoch())
+                            .setSequence(save.getSequence() + 1_000_000)
+                            .build()))));
+
+    /** Only a leader may save, so the last save of a hand-over is refused. */
+    static final DecisionMaker REFUSES_LAST_SAVES = saving((image, report, save) -> image.partition(
+                    save.getResourceId(), save.getPartition())
+            .filter(state -> state.releasing() == report.broker())
+            .map(state -> new SaveCheckpoints.Report(report.broker(), -1, List.of(save))));
+
+    private interface Forgery {
+        Optional<SaveCheckpoints.Report> of(MetadataImage image, SaveCheckpoints.Report report, CheckpointSave save);
+    }
+
+    /** Replaces a report by the forgery of one of its saves. */
+    private static DecisionMaker saving(Forgery forgery) {
+        return new DecisionMaker() {
+            @Override
+            @SuppressWarnings("unchecked")
+            public <R> Decision<R> decide(Command<R> command, MetadataImage image, DecisionContext context) {
+                if (!(command instanceof SaveCheckpoints honest)) {
+                    return command.decide(image, context);
+                }
+                List<SaveCheckpoints.Report> reports = honest.reports().stream()
+                        .map(report -> report.saves().stream()
+                                .flatMap(save -> forgery.of(image, report, save).stream())
+                                .findFirst()
+                                .orElse(report))
+                        .toList();
+                return (Decision<R>) new SaveCheckpoints(reports).decide(image, context);
+            }
+        };
+    }
 
     /** Operations begin, and nobody goes on with them. */
     static final DecisionMaker NEGLECTS_OPERATIONS = new DecisionMaker() {

@@ -466,6 +466,16 @@ class MutantSimulationTest {
     static Stream<Arguments> mutantsOfOneCheck() {
         return Stream.of(
                 Arguments.of(
+                        "a former owner's checkpoint is stored",
+                        from(1).only(SimFeature.CHECKPOINTS, FaultKind.ISOLATION),
+                        "invariant 27",
+                        deciding(DecisionBugs.ACCEPTS_STALE_SAVES)),
+                Arguments.of(
+                        "the last checkpoint of a hand-over is refused",
+                        from(1).only(SimFeature.CHECKPOINTS, OperatorCommand.MOVE),
+                        "invariant 27",
+                        deciding(DecisionBugs.REFUSES_LAST_SAVES)),
+                Arguments.of(
                         "a minority renews a lease",
                         from(1).only(FaultKind.ISOLATION),
                         "invariant 5",

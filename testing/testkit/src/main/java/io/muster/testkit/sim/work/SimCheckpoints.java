@@ -1,0 +1,226 @@
+package io.muster.testkit.sim.work;
+
+import com.google.protobuf.ByteString;
+import io.muster.agent.NotOwnerException;
+import io.muster.agent.Ownership;
+import io.muster.agent.Partition;
+import io.muster.agent.core.ReleaseOutcome;
+import io.muster.error.ErrorCode;
+import io.muster.error.MusterException;
+import io.muster.log.v1.CheckpointsRecord;
+import io.muster.log.v1.Record;
+import io.muster.metadata.image.Applied;
+import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.resource.Resource;
+import io.muster.testkit.invariant.Invariants;
+import io.muster.testkit.sim.world.SimProcess;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The checkpoints of the generated application, and invariant 27. Each value begins with a number that no other save has, so the oracle
+ * knows who saved it without trusting the log's own columns. Not thread-safe.
+ */
+public final class SimCheckpoints {
+    private static final int INVARIANT = 27;
+    private static final int NONE = -1;
+
+    private enum Outcome {
+        OPEN,
+        STORED,
+        NOT_STORED,
+        REJECTED,
+        UNKNOWN
+    }
+
+    private static final class Save {
+        private final int number;
+        private final Ownership owner;
+        private Outcome outcome = Outcome.OPEN;
+        private boolean isCommitted;
+
+        Save(int number, Ownership owner) {
+            this.number = number;
+            this.owner = owner;
+        }
+
+        @Override
+        public String toString() {
+            return "save " + number + " of " + owner + " on broker " + owner.nodeId();
+        }
+    }
+
+    /** What has happened to one partition in this generation of the quorum. */
+    private static final class History {
+        /** By leader epoch, the number of the last acknowledged save. */
+        private final TreeMap<Long, Integer> acknowledged = new TreeMap<>();
+
+        private int committed = NONE;
+        private @Nullable Ownership newestOwner;
+    }
+
+    private final Invariants invariants;
+    private final SimFeatures features;
+    private final List<Save> saves = new ArrayList<>();
+    private final Map<Partition, History> histories = new HashMap<>();
+    private final Map<Ownership, Save> lastSaves = new HashMap<>();
+    /** Earlier saves belong to a lost log. */
+    private int firstOfGeneration;
+
+    private boolean isSteady;
+    private boolean isSaving;
+
+    public SimCheckpoints(Invariants invariants, SimFeatures features) {
+        this.invariants = invariants;
+        this.features = features;
+        invariants.observe(this::committed);
+    }
+
+    boolean isEnabled() {
+        return features.has(SimFeature.CHECKPOINTS);
+    }
+
+    /** While off, owners save only at the end of an ownership, so that the log can come to rest. */
+    public void saveSteadily(boolean on) {
+        isSteady = on;
+    }
+
+    boolean isSteady() {
+        return isSteady;
+    }
+
+    /** True during a call of {@code saveCheckpoint}. */
+    public boolean isSaving() {
+        return isSaving;
+    }
+
+    /** A restore or a recovery rewinds the checkpoints to those of {@code first}. */
+    public void beginGeneration(MetadataImage first) {
+        histories.clear();
+        lastSaves.clear();
+        firstOfGeneration = saves.size();
+        for (Resource resource : first.resources()) {
+            first.checkpoints().partitionsOf(resource).filter(p -> isEnabled()).forEach(p -> {
+                History history = historyOf(new Partition(resource.name(), resource.id(), p));
+                history.committed = numberOf(first.checkpoints()
+                        .at(resource.slotOf(p))
+                        .orElseThrow()
+                        .value());
+                history.acknowledged.put(0L, history.committed);
+                require(resource.isPaused(), () -> "the restore has not paused " + resource.name());
+            });
+        }
+    }
+
+    /** Without a result, as most applications save. One value in sixteen has the largest size, so that the rate limit applies. */
+    void save(Ownership ownership) {
+        if (!isEnabled()) {
+            return;
+        }
+        Save save = new Save(saves.size(), ownership);
+        saves.add(save);
+        lastSaves.put(ownership, save);
+        byte[] value = ByteBuffer.allocate(save.number % 16 == 0 ? Ownership.MAX_CHECKPOINT_BYTES : Integer.BYTES)
+                .putInt(save.number)
+                .array();
+        isSaving = true;
+        ownership.saveCheckpoint(value).whenComplete((done, error) -> ended(save, error));
+        isSaving = false;
+    }
+
+    private void ended(Save save, @Nullable Throwable error) {
+        Throwable cause = error instanceof CompletionException ? error.getCause() : error;
+        if (cause instanceof MusterException failure) {
+            save.outcome = failure.code() == ErrorCode.UNKNOWN_OUTCOME ? Outcome.UNKNOWN : Outcome.REJECTED;
+        } else {
+            save.outcome = cause instanceof NotOwnerException ? Outcome.NOT_STORED : Outcome.STORED;
+        }
+        features.useIf(save.outcome == Outcome.STORED || save.outcome == Outcome.REJECTED, SimFeature.CHECKPOINTS);
+        require(save.outcome != Outcome.NOT_STORED || !save.isCommitted, () -> save + " is stored, and its owner was told otherwise");
+        if (save.outcome == Outcome.STORED && save.number >= firstOfGeneration) {
+            History history = historyOf(save.owner.partition());
+            require(cause == null && history.committed >= save.number, () -> save + " was acknowledged before it was committed");
+            history.acknowledged.merge(save.owner.epoch(), save.number, Math::max);
+        }
+    }
+
+    private void committed(Applied applied) {
+        for (Record record : isEnabled() ? applied.batch().getRecordsList() : List.<Record>of()) {
+            CheckpointsRecord rows = record.getCheckpoints();
+            for (int i = 0; i < rows.getSlotsCount(); i++) {
+                committed(saves.get(numberOf(rows.getValues(i))), applied.before().partitionAt(rows.getSlots(i)));
+            }
+        }
+    }
+
+    private void committed(Save save, PartitionState state) {
+        History history = historyOf(SimData.name(state));
+        require(
+                save.owner.partition().equals(SimData.name(state))
+                        && save.owner.epoch() == state.leaderEpoch()
+                        && save.owner == history.newestOwner,
+                () -> save + " was committed after a later grant: " + state + ", owned by " + history.newestOwner);
+        require(save.number > history.committed, () -> save + " has overwritten save " + history.committed);
+        require(save.outcome != Outcome.NOT_STORED, () -> save + " was committed after it had failed");
+        save.isCommitted = true;
+        history.committed = save.number;
+    }
+
+    /** An ownership begins, just before its {@code lead}. A broker with a late image may begin one that is already superseded. */
+    void granted(Ownership ownership) {
+        if (!isEnabled()) {
+            return;
+        }
+        History history = historyOf(ownership.partition());
+        if (history.newestOwner == null || history.newestOwner.epoch() <= ownership.epoch()) {
+            history.newestOwner = ownership;
+        }
+        int read = ownership
+                .checkpoint()
+                .map(value -> numberOf(ByteString.copyFrom(value)))
+                .orElse(NONE);
+        int acknowledged = history.acknowledged.headMap(ownership.epoch(), true).values().stream()
+                .reduce(NONE, Math::max);
+        require(read >= acknowledged, () -> ownership + " reads save " + read + ", and save " + acknowledged + " was acknowledged");
+        require(
+                read == NONE || (saves.get(read).isCommitted && saves.get(read).owner.partition().equals(ownership.partition())),
+                () -> ownership + " reads " + saves.get(read) + ", which was not committed for it");
+    }
+
+    /** An ownership that ends under its lease, while the log still waits for it, has stored its last save. */
+    void released(Ownership ownership, ReleaseOutcome how, SimProcess process) {
+        Save last = lastSaves.remove(ownership);
+        int broker = ownership.nodeId();
+        boolean isAwaited = invariants
+                .image()
+                .partition(ownership.partition().resourceId(), ownership.partition().number())
+                .filter(state -> state.leaderEpoch() == ownership.epoch())
+                .filter(state -> state.leader() == broker || state.releasing() == broker)
+                .isPresent();
+        if (last != null && !last.isCommitted && how != ReleaseOutcome.LAPSED && isAwaited) {
+            // Stages complete on another thread.
+            process.after(1, () -> require(
+                    last.outcome == Outcome.REJECTED, () -> "the hand-over has lost " + last + ": " + last.outcome));
+        }
+    }
+
+    private History historyOf(Partition partition) {
+        return histories.computeIfAbsent(partition, unused -> new History());
+    }
+
+    private static int numberOf(ByteString value) {
+        return value.asReadOnlyByteBuffer().getInt();
+    }
+
+    private void require(boolean holds, Supplier<String> otherwise) {
+        invariants.judge(INVARIANT, holds, otherwise);
+    }
+}
