@@ -47,7 +47,8 @@ final class LastRun {
     void save(Ownership ownership) {
         ownership.saveCheckpoint(clock.instant().toString().getBytes(UTF_8)).whenComplete((done, error) -> {
             if (!isFailing.getAndSet(error != null) && error != null) {
-                Throwable cause = error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
+                Throwable cause =
+                        error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
                 LOG.warn(
                         "Could not save the time of the periodic job of {}, so its next owner may repeat the run: {}",
                         ownership.partition(),

@@ -58,8 +58,7 @@ class CheckpointClusterTest {
         }
 
         Ownership of(int partition) {
-            return await()
-                    .atMost(TIMEOUT)
+            return await().atMost(TIMEOUT)
                     .until(() -> newest.get(partition), owner -> owner != null && owner.isValid());
         }
 
@@ -113,7 +112,9 @@ class CheckpointClusterTest {
                     .allMatch(command -> run(cluster, bob, command).err().contains("viewer"));
             cluster.awaitThat(
                     "the partition is released",
-                    () -> run(cluster, anna, "checkpoints set orders/0 --base64 Nw==").code() == 0);
+                    () -> run(cluster, anna, "checkpoints set orders/0 --base64 Nw==")
+                                    .code()
+                            == 0);
             assertThat(run(cluster, anna, "health").out()).contains("rewinds checkpoints");
             run(cluster, anna, "resources resume orders");
             assertThat(owners.readAfter(second)).isEqualTo("7");
@@ -152,7 +153,8 @@ class CheckpointClusterTest {
             Answers.await(muster.admin().ensureResource("orders", ResourceSpec.of(partitions, 1)));
             await().atMost(TIMEOUT).until(() -> owners.newest.size() == partitions);
             CompletableFuture<?>[] saves = owners.newest.values().stream()
-                    .map(owner -> owner.saveCheckpoint(largeValue(owner.partition().number()))
+                    .map(owner -> owner.saveCheckpoint(
+                                    largeValue(owner.partition().number()))
                             .toCompletableFuture())
                     .toArray(CompletableFuture[]::new);
             assertThat(CompletableFuture.allOf(saves)).succeedsWithin(TIMEOUT);

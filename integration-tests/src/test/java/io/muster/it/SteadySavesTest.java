@@ -48,7 +48,8 @@ class SteadySavesTest {
         try (Nodes cluster = Nodes.prepare(dir, 1, 0, id -> workload, settings).startAll()) {
             cluster.create("orders", PARTITIONS, 1);
             cluster.awaitThat("all partitions are led", () -> owners.size() == PARTITIONS);
-            assertThat(cluster.run("resources", "alter", "orders", "--release-timeout", "10m").code())
+            assertThat(cluster.run("resources", "alter", "orders", "--release-timeout", "10m")
+                            .code())
                     .isZero();
             assertThat(cluster.run("resources", "pause", "orders").code()).isZero();
 

@@ -102,7 +102,8 @@ public final class EmbeddedFailover implements AutoCloseable {
     void awaitEvenLeaders() {
         launcher.await(
                 "even leaders",
-                () -> running.values().stream().allMatch(jvm -> jvm.valid().cardinality() == PARTITIONS / NODES.size()));
+                () -> running.values().stream()
+                        .allMatch(jvm -> jvm.valid().cardinality() == PARTITIONS / NODES.size()));
     }
 
     /** Ends a node and starts it again. Returns the milliseconds until the others have served its partitions. */

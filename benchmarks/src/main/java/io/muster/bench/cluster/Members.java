@@ -136,8 +136,9 @@ public final class Members {
     }
 
     private CompletionStage<Void> save(Ownership ownership) {
-        byte[] value =
-                ByteBuffer.allocate(VALUE_BYTES).putLong(values.incrementAndGet()).array();
+        byte[] value = ByteBuffer.allocate(VALUE_BYTES)
+                .putLong(values.incrementAndGet())
+                .array();
         return ownership.saveCheckpoint(value).thenRun(saves::incrementAndGet);
     }
 

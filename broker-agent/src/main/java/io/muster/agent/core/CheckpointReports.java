@@ -302,7 +302,9 @@ final class CheckpointReports {
     }
 
     private void count(Saves saves, int sign) {
-        int bytes = saves.inFlight == null ? 0 : sign * (ROW_BYTES + saves.inFlight.value().size());
+        int bytes = saves.inFlight == null
+                ? 0
+                : sign * (ROW_BYTES + saves.inFlight.value().size());
         urgentBytes += saves.wasSentAsUrgent ? bytes : 0;
         ordinaryBytes += saves.wasSentAsUrgent ? 0 : bytes;
     }

@@ -175,7 +175,10 @@ final class LocalReplica {
      */
     Optional<Grant> takeEnded(Predicate<OwnershipHandle> finishSaves) {
         Grant ended = grant;
-        if (ended == null || phase != ReplicaPhase.STANDBY || !ended.isDrained() || !finishSaves.test(ended.ownership())) {
+        if (ended == null
+                || phase != ReplicaPhase.STANDBY
+                || !ended.isDrained()
+                || !finishSaves.test(ended.ownership())) {
             return Optional.empty();
         }
         grant = null;

@@ -81,8 +81,11 @@ final class RoutesPages {
             forget(Page::isRead);
         }
         List<String> names = resource.isEmpty() ? routes.resources() : List.of(resource);
-        Page page =
-                new Page(resource, RouteBoard.changeOffsetOf(routes), names, isFull() ? Unpooled.EMPTY_BUFFER : render(routes, names));
+        Page page = new Page(
+                resource,
+                RouteBoard.changeOffsetOf(routes),
+                names,
+                isFull() ? Unpooled.EMPTY_BUFFER : render(routes, names));
         kept.add(page);
         return page;
     }

@@ -99,9 +99,10 @@ public record MetadataQuota(long bytes, int voter) {
     public Optional<String> checkpointShortage(MetadataImage image, long moreBytes) {
         long used = image.checkpoints().sizeBytes();
         if (moreBytes > 0 && used + moreBytes > bytes / CHECKPOINT_DIVISOR) {
-            return Optional.of("Checkpoints take " + size(used) + " of their quota of " + size(bytes / CHECKPOINT_DIVISOR)
-                    + ", a limit set by the heap of voter " + voter
-                    + "; save smaller values, clear unused ones, or give the voters more heap.");
+            return Optional.of(
+                    "Checkpoints take " + size(used) + " of their quota of " + size(bytes / CHECKPOINT_DIVISOR)
+                            + ", a limit set by the heap of voter " + voter
+                            + "; save smaller values, clear unused ones, or give the voters more heap.");
         }
         return fits(image, moreBytes) ? Optional.empty() : Optional.of(Sentences.begin(usage(image)) + ".");
     }

@@ -73,7 +73,11 @@ public final class CheckpointQueue {
         /** Returns false if too many saves wait. */
         boolean add(List<CheckpointSave> saves) {
             synchronized (CheckpointQueue.this) {
-                if (bytes + saves.stream().mapToLong(CheckpointSave::getSerializedSize).sum() > BYTES_PER_SESSION_MAX) {
+                if (bytes
+                                + saves.stream()
+                                        .mapToLong(CheckpointSave::getSerializedSize)
+                                        .sum()
+                        > BYTES_PER_SESSION_MAX) {
                     return false;
                 }
                 saves.forEach(this::park);

@@ -297,8 +297,8 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
 
     /** The checkpoints of one resource or of all. A long list is read in pages; it has the offset of the first one, and later ones may be newer. */
     public CompletionStage<ListCheckpointsReply> listCheckpoints(ListCheckpointsRequest request) {
-        return calls.run(
-                () -> CheckpointPages.read(request, page -> calls.call().ask(stub -> stub.listCheckpoints(page))));
+        return calls.run(() ->
+                CheckpointPages.read(request, page -> calls.call().ask(stub -> stub.listCheckpoints(page))));
     }
 
     /** Replaces the checkpoint of a partition. Its resource must be paused, and the partition released. */

@@ -92,7 +92,8 @@ class PeriodicWorkloadTest {
     void aNewOwnerWaitsForTheRestOfThePauseAndNeverLonger(long storedMinutesAhead, long waitMinutes) throws Exception {
         Instant stored = Instant.now().plus(Duration.ofMinutes(storedMinutesAhead));
 
-        hourly(owner -> runs.add(1)).lead(ownership.withCheckpoint(stored.toString().getBytes(UTF_8)));
+        hourly(owner -> runs.add(1))
+                .lead(ownership.withCheckpoint(stored.toString().getBytes(UTF_8)));
 
         assertThat(minutesToNextRun()).isEqualTo(waitMinutes);
         assertThat(runs).isEmpty();

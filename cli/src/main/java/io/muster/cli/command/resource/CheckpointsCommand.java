@@ -38,7 +38,8 @@ public final class CheckpointsCommand extends GroupCommand {
 
         @Option(
                 names = "--values",
-                description = "Show the values: as text if they are one line of UTF-8, otherwise as Base64. JSON always has Base64.")
+                description =
+                        "Show the values: as text if they are one line of UTF-8, otherwise as Base64. JSON always has Base64.")
         private boolean withValues;
 
         @Override
@@ -56,7 +57,9 @@ public final class CheckpointsCommand extends GroupCommand {
                     .text("PARTITION", info -> info.getResource() + "/" + info.getPartition())
                     .number("BYTES", CheckpointInfo::getSizeBytes)
                     .number("AGE", info -> Times.age(info.getTimestampMs(), nowMs))
-                    .text("SAVED BY", info -> info.getLeaderEpoch() == 0 ? "operator" : "epoch " + info.getLeaderEpoch());
+                    .text(
+                            "SAVED BY",
+                            info -> info.getLeaderEpoch() == 0 ? "operator" : "epoch " + info.getLeaderEpoch());
             (withValues ? table.text("VALUE", info -> show(info.getValue())) : table)
                     .print(out, reply.getCheckpointsList());
         }

@@ -21,8 +21,9 @@ public record ClearCheckpoints(ClearCheckpointsRequest request) implements Admin
     @Override
     public Decision<ChangeReply> decide(MetadataImage image, DecisionContext context) {
         Resource resource = KnownResources.resource(image, request.getResource());
-        IntStream numbers =
-                request.hasPartition() ? IntStream.of(request.getPartition()) : IntStream.range(0, resource.partitions());
+        IntStream numbers = request.hasPartition()
+                ? IntStream.of(request.getPartition())
+                : IntStream.range(0, resource.partitions());
         CheckpointsRecord.Builder rows = CheckpointsRecord.newBuilder();
         numbers.forEach(number -> {
             PartitionState state = KnownResources.partition(image, resource, number);

@@ -51,7 +51,8 @@ public record SetCheckpoint(SetCheckpointRequest request) implements AdminComman
         if (!state.resource().isPaused()) {
             throw new MusterException(
                     ErrorCode.FAILED_PRECONDITION,
-                    "The checkpoint of " + state.name() + " cannot be changed while its owner may save; run 'muster resources pause "
+                    "The checkpoint of " + state.name()
+                            + " cannot be changed while its owner may save; run 'muster resources pause "
                             + state.resource().name() + "' first.");
         }
         if (state.leader() != PartitionState.NONE || state.isHandingOver()) {

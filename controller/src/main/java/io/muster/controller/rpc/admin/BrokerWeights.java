@@ -18,7 +18,8 @@ final class BrokerWeights {
     private long computedNs;
 
     synchronized Map<Integer, BrokerWeight> of(MetadataImage image, long nowNs) {
-        if (offset < 0 || (offset != image.changeOffset() && nowNs - computedNs >= MAX_AGE_NS * image.partitionCount())) {
+        if (offset < 0
+                || (offset != image.changeOffset() && nowNs - computedNs >= MAX_AGE_NS * image.partitionCount())) {
             cached = isWeighted(image) ? compute(image) : Map.of();
             offset = image.changeOffset();
             computedNs = nowNs;

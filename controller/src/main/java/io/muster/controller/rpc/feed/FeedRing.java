@@ -120,7 +120,10 @@ public final class FeedRing implements LogListener {
                     + record.getBrokerEndpoints().getEndpointsCount()
                     + record.getBrokerTraits().getTags().getTagsCount();
         }
-        return OVERHEAD_BYTES + labels * MetadataSize.LABEL_BYTES + checkpoints * CHECKPOINT_BYTES + batch.getSerializedSize();
+        return OVERHEAD_BYTES
+                + labels * MetadataSize.LABEL_BYTES
+                + checkpoints * CHECKPOINT_BYTES
+                + batch.getSerializedSize();
     }
 
     private int slot(long offset) {

@@ -182,7 +182,8 @@ final class HistoryFilter {
                 .count();
         Sentences.addCount(effects, (int) loads, "partition", "changed load");
         long checkpoints = checkpointSlots(applied)
-                .filter(slot -> applied.after().partitionAt(slot).resource().name().equals(name))
+                .filter(slot ->
+                        applied.after().partitionAt(slot).resource().name().equals(name))
                 .count();
         Sentences.addCount(effects, (int) checkpoints, "checkpoint", "changed");
         int changed = 0;

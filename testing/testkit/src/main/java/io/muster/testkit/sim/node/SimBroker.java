@@ -512,12 +512,13 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
 
     @Override
     public void ownershipChanged(OwnershipHandle ownership) {
-        if (!checkpoints.isSaving() && core.image()
-                .partition(
-                        ownership.partition().resourceId(),
-                        ownership.partition().number())
-                .filter(state -> state.leader() == brokerId)
-                .isPresent()) { // it has ended without a revoke, so it may have been given up
+        if (!checkpoints.isSaving()
+                && core.image()
+                        .partition(
+                                ownership.partition().resourceId(),
+                                ownership.partition().number())
+                        .filter(state -> state.leader() == brokerId)
+                        .isPresent()) { // it has ended without a revoke, so it may have been given up
             workRecord.failed();
         }
         process.after(0, () -> input(() -> core.ownershipChanged(ownership, nowNs())));

@@ -83,8 +83,11 @@ record Mix(
     static Mix draw(long seed) {
         SplittableRandom random = new SplittableRandom(seed).split();
         Set<SimFeature> features = subset(
-                EnumSet.complementOf(
-                        EnumSet.of(SimFeature.SKIPPED_PREPARE, SimFeature.SLOW_CALLS, SimFeature.HANDLED_RESOURCES, SimFeature.CHECKPOINTS)),
+                EnumSet.complementOf(EnumSet.of(
+                        SimFeature.SKIPPED_PREPARE,
+                        SimFeature.SLOW_CALLS,
+                        SimFeature.HANDLED_RESOURCES,
+                        SimFeature.CHECKPOINTS)),
                 0.55,
                 random);
         features.removeAll(INCIDENTAL);

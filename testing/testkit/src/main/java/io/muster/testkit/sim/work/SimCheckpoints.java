@@ -110,10 +110,8 @@ public final class SimCheckpoints {
         for (Resource resource : first.resources()) {
             first.checkpoints().partitionsOf(resource).filter(p -> isEnabled()).forEach(p -> {
                 History history = historyOf(new Partition(resource.name(), resource.id(), p));
-                history.committed = numberOf(first.checkpoints()
-                        .at(resource.slotOf(p))
-                        .orElseThrow()
-                        .value());
+                history.committed = numberOf(
+                        first.checkpoints().at(resource.slotOf(p)).orElseThrow().value());
                 history.acknowledged.put(0L, history.committed);
                 require(resource.isPaused(), () -> "the restore has not paused " + resource.name());
             });
@@ -144,10 +142,14 @@ public final class SimCheckpoints {
             save.outcome = cause instanceof NotOwnerException ? Outcome.NOT_STORED : Outcome.STORED;
         }
         features.useIf(save.outcome == Outcome.STORED || save.outcome == Outcome.REJECTED, SimFeature.CHECKPOINTS);
-        require(save.outcome != Outcome.NOT_STORED || !save.isCommitted, () -> save + " is stored, and its owner was told otherwise");
+        require(
+                save.outcome != Outcome.NOT_STORED || !save.isCommitted,
+                () -> save + " is stored, and its owner was told otherwise");
         if (save.outcome == Outcome.STORED && save.number >= firstOfGeneration) {
             History history = historyOf(save.owner.partition());
-            require(cause == null && history.committed >= save.number, () -> save + " was acknowledged before it was committed");
+            require(
+                    cause == null && history.committed >= save.number,
+                    () -> save + " was acknowledged before it was committed");
             history.acknowledged.merge(save.owner.epoch(), save.number, Math::max);
         }
     }
@@ -156,7 +158,8 @@ public final class SimCheckpoints {
         for (Record record : isEnabled() ? applied.batch().getRecordsList() : List.<Record>of()) {
             CheckpointsRecord rows = record.getCheckpoints();
             for (int i = 0; i < rows.getSlotsCount(); i++) {
-                committed(saves.get(numberOf(rows.getValues(i))), applied.before().partitionAt(rows.getSlots(i)));
+                committed(
+                        saves.get(numberOf(rows.getValues(i))), applied.before().partitionAt(rows.getSlots(i)));
             }
         }
     }
@@ -189,9 +192,13 @@ public final class SimCheckpoints {
                 .orElse(NONE);
         int acknowledged = history.acknowledged.headMap(ownership.epoch(), true).values().stream()
                 .reduce(NONE, Math::max);
-        require(read >= acknowledged, () -> ownership + " reads save " + read + ", and save " + acknowledged + " was acknowledged");
         require(
-                read == NONE || (saves.get(read).isCommitted && saves.get(read).owner.partition().equals(ownership.partition())),
+                read >= acknowledged,
+                () -> ownership + " reads save " + read + ", and save " + acknowledged + " was acknowledged");
+        require(
+                read == NONE
+                        || (saves.get(read).isCommitted
+                                && saves.get(read).owner.partition().equals(ownership.partition())),
                 () -> ownership + " reads " + saves.get(read) + ", which was not committed for it");
     }
 
@@ -201,14 +208,19 @@ public final class SimCheckpoints {
         int broker = ownership.nodeId();
         boolean isAwaited = invariants
                 .image()
-                .partition(ownership.partition().resourceId(), ownership.partition().number())
+                .partition(
+                        ownership.partition().resourceId(),
+                        ownership.partition().number())
                 .filter(state -> state.leaderEpoch() == ownership.epoch())
                 .filter(state -> state.leader() == broker || state.releasing() == broker)
                 .isPresent();
         if (last != null && !last.isCommitted && how != ReleaseOutcome.LAPSED && isAwaited) {
             // Stages complete on another thread.
-            process.after(1, () -> require(
-                    last.outcome == Outcome.REJECTED, () -> "the hand-over has lost " + last + ": " + last.outcome));
+            process.after(
+                    1,
+                    () -> require(
+                            last.outcome == Outcome.REJECTED,
+                            () -> "the hand-over has lost " + last + ": " + last.outcome));
         }
     }
 

@@ -69,10 +69,10 @@ final class DecisionBugs {
                             .build()))));
 
     /** Only a leader may save, so the last save of a hand-over is refused. */
-    static final DecisionMaker REFUSES_LAST_SAVES = saving((image, report, save) -> image.partition(
-                    save.getResourceId(), save.getPartition())
-            .filter(state -> state.releasing() == report.broker())
-            .map(state -> new SaveCheckpoints.Report(report.broker(), -1, List.of(save))));
+    static final DecisionMaker REFUSES_LAST_SAVES =
+            saving((image, report, save) -> image.partition(save.getResourceId(), save.getPartition())
+                    .filter(state -> state.releasing() == report.broker())
+                    .map(state -> new SaveCheckpoints.Report(report.broker(), -1, List.of(save))));
 
     private interface Forgery {
         Optional<SaveCheckpoints.Report> of(MetadataImage image, SaveCheckpoints.Report report, CheckpointSave save);
