@@ -160,12 +160,26 @@ enum DownStep {
             if (record.hasPartitionLoad()) {
                 record.getPartitionLoadBuilder().clearFineLoad();
             }
+            record.clearCheckpoints();
         }
 
         @Override
         void chunk(SnapshotChunk.Builder chunk) {
             if (chunk.hasPartitionLoad()) {
                 chunk.getPartitionLoadBuilder().clearFineLoad();
+            }
+            chunk.clearCheckpoints();
+        }
+
+        @Override
+        void header(SnapshotHeader.Builder header) {
+            header.clearTrailingCheckpointBatches();
+        }
+
+        @Override
+        void batch(Batch.Builder batch) {
+            if (batch.getCause().getKind() == CauseKind.CHECKPOINT) {
+                batch.getCauseBuilder().setKind(CauseKind.CLOCK);
             }
         }
     };

@@ -87,7 +87,8 @@ record Mix(
                         SimFeature.SKIPPED_PREPARE,
                         SimFeature.SLOW_CALLS,
                         SimFeature.REPORTED_LOADS,
-                        SimFeature.HANDLED_RESOURCES)),
+                        SimFeature.HANDLED_RESOURCES,
+                        SimFeature.CHECKPOINTS)),
                 0.55,
                 random);
         features.removeAll(INCIDENTAL);
@@ -126,6 +127,9 @@ record Mix(
         // Below level 7 such a broker would get durable data, which then needs an operator.
         if (random.nextInt(3) == 0 && !features.contains(SimFeature.EARLIER_LEVEL)) {
             features.add(SimFeature.HANDLED_RESOURCES);
+        }
+        if (random.nextBoolean()) {
+            features.add(SimFeature.CHECKPOINTS);
         }
         if (random.nextBoolean()) {
             features.add(SimFeature.REPORTED_LOADS);

@@ -59,5 +59,7 @@ public enum SimFeature {
     /** The log has recorded the load of a partition; see {@link ReportedLoads}. */
     REPORTED_LOADS,
     /** A broker has registered without an application, or with one that handles only some resources. */
-    HANDLED_RESOURCES
+    HANDLED_RESOURCES,
+    /** The controller has stored or rejected a checkpoint; see {@link SimCheckpoints}. */
+    CHECKPOINTS
 }

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param slowCalls the durations of its healthy calls
  * @param loads the loads that it reports
  * @param data the data of durable partitions
+ * @param checkpoints the checkpoints of the generated application
  * @param invariants has the newest committed image
  * @param bugs bugs that a test adds
  */
@@ -36,6 +37,7 @@ public record SimWork(
         SlowCalls slowCalls,
         ReportedLoads loads,
         SimData data,
+        SimCheckpoints checkpoints,
         Invariants invariants,
         WorkBugs bugs) {
     /**
