@@ -2,12 +2,14 @@ package broker;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
+import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -16,6 +18,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.CreateTopicsRequest;
 import org.apache.kafka.common.requests.FetchRequest;
+import org.apache.kafka.common.requests.InitProducerIdRequest;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.ProduceRequest;
@@ -23,7 +26,7 @@ import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.RequestUtils;
 import org.apache.kafka.common.requests.ResponseHeader;
 
-/** Dispatches requests. Those for groups, transactions and idempotence are unsupported, so clients fail at once. */
+/** Dispatches requests. Those for groups and transactions are unsupported, so clients fail at once. */
 final class Apis {
     /** Later versions need topic ids. librdkafka compresses only if Produce is listed from version 0. */
     private static final List<ApiVersion> SUPPORTED = List.of(
@@ -31,12 +34,14 @@ final class Apis {
             range(ApiKeys.METADATA, 0, 9),
             range(ApiKeys.CREATE_TOPICS, 2, 6),
             range(ApiKeys.FIND_COORDINATOR, 0, 3), // only to refuse it: librdkafka would wait for a coordinator
+            range(ApiKeys.INIT_PRODUCER_ID, 0, 4),
             range(ApiKeys.PRODUCE, 0, 12),
             range(ApiKeys.LIST_OFFSETS, 1, 6),
             range(ApiKeys.FETCH, 4, 12));
 
     private record Cluster(Topics topics, TopicCreation creation) {}
 
+    private final SecureRandom random = new SecureRandom();
     private final Produce produce;
     private final Consume consume;
     private volatile Cluster cluster;
@@ -74,6 +79,7 @@ final class Apis {
                 switch (api) {
                     case METADATA -> cluster().topics().describe((MetadataRequest) request);
                     case CREATE_TOPICS -> cluster().creation().create((CreateTopicsRequest) request);
+                    case INIT_PRODUCER_ID -> producerId((InitProducerIdRequest) request);
                     case PRODUCE -> produce.handle((ProduceRequest) request);
                     case LIST_OFFSETS -> consume.listOffsets((ListOffsetsRequest) request);
                     case FETCH -> consume.fetch((FetchRequest) request);
@@ -98,6 +104,14 @@ final class Apis {
         ApiVersionsResponseData response = new ApiVersionsResponseData().setErrorCode(error.code());
         SUPPORTED.forEach(range -> response.apiKeys().add(range.duplicate()));
         return response;
+    }
+
+    /** With 63 random bits, brokers need not agree on who hands out which id. */
+    private ApiMessage producerId(InitProducerIdRequest request) {
+        InitProducerIdResponseData response = new InitProducerIdResponseData();
+        return request.data().transactionalId() == null
+                ? response.setProducerId(random.nextLong() >>> 1)
+                : response.setErrorCode(Errors.UNSUPPORTED_VERSION.code());
     }
 
     private static ApiMessage noCoordinator() {

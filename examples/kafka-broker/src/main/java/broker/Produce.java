@@ -1,7 +1,10 @@
 package broker;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.WeakHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -16,6 +19,7 @@ import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceRespo
 import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.requests.ProduceRequest;
 
 /** Appends to all partitions of a request, and then waits until their ready replicas have the records. */
@@ -23,6 +27,7 @@ final class Produce {
     private record Write(Leadership leader, long end, PartitionProduceResponse result) {}
 
     private final Partitions partitions;
+    private final Map<Leadership, Sequences> sequences = Collections.synchronizedMap(new WeakHashMap<>());
 
     Produce(Partitions partitions) {
         this.partitions = partitions;
@@ -71,16 +76,38 @@ final class Produce {
         }
     }
 
-    private static Write append(Leadership leader, List<String> entries, PartitionProduceResponse result) {
+    private Write append(Leadership leader, List<String> entries, PartitionProduceResponse result) {
         if (!leader.hasMinimum()) {
             throw Errors.NOT_ENOUGH_REPLICAS.exception();
         }
         try {
-            long end = leader.append(entries);
-            return new Write(leader, end, result.setBaseOffset(end - entries.size()));
+            RecordBatch first = StoredRecords.decode(entries.get(0), 0);
+            if (!first.hasProducerId()) {
+                return appendMissing(leader, entries, List.of(), result);
+            }
+            Sequences known = sequences.computeIfAbsent(leader, unused -> new Sequences());
+            synchronized (known) { // a retry may arrive on another connection
+                return appendMissing(leader, entries, known.stored(leader, first, entries.size()), result);
+            }
+        } catch (ApiException refusal) {
+            throw refusal;
         } catch (Exception e) { // a failed disk ends the leadership too
             throw Errors.NOT_LEADER_OR_FOLLOWER.exception(e.getMessage());
         }
+    }
+
+    /** @param stored the offsets of the first entries, which an earlier attempt has appended */
+    private static Write appendMissing(
+            Leadership leader, List<String> entries, List<Long> stored, PartitionProduceResponse result)
+            throws Exception {
+        List<String> missing = entries.subList(stored.size(), entries.size());
+        long end = missing.isEmpty() ? stored.get(stored.size() - 1) + 1 : leader.append(missing);
+        long base = end - entries.size();
+        if (!stored.isEmpty() && stored.get(0) != base) {
+            // Other records lie between its parts. Producers take this error for a success without offsets.
+            return new Write(leader, end, fail(result, Errors.DUPLICATE_SEQUENCE_NUMBER));
+        }
+        return new Write(leader, end, result.setBaseOffset(base));
     }
 
     private static void awaitCommit(Write write, long deadlineNs) throws InterruptedException {

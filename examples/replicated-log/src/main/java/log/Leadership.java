@@ -64,7 +64,7 @@ public final class Leadership {
         return tracker.committed(end).toCompletableFuture();
     }
 
-    /** The message at an offset below the high watermark. */
+    /** The message at an offset below the end. It is committed if the offset is below the high watermark. */
     public String read(long offset) {
         return log.read(offset, offset + 1).get(0).message();
     }

@@ -172,7 +172,17 @@ final class Log implements Closeable {
     /** Some of the entries from {@code from} up to {@code to}, as many as fit into one reply. */
     synchronized List<Entry> read(long from, long to) {
         long end = Math.min(Math.min(to, entries.size()), from + Wire.ENTRIES_MAX);
-        return from < end ? List.copyOf(entries.subList((int) from, (int) end)) : List.of();
+        List<Entry> some = new ArrayList<>();
+        long chars = 0;
+        for (long position = from; position < end; position++) {
+            Entry entry = entries.get(Math.toIntExact(position));
+            chars += entry.message().length();
+            if (chars > Wire.REPLY_CHARS_MAX && !some.isEmpty()) {
+                break;
+            }
+            some.add(entry);
+        }
+        return some;
     }
 
     /** Waits until there is an entry at {@code position}, for about {@code ms} at most. */

@@ -26,8 +26,11 @@ final class Wire implements Closeable {
     static final int MESSAGE_CHARS_MAX = 4096;
     static final int ENTRIES_MAX = 200;
 
+    /** Of all messages in a reply. One that is longer is sent alone. */
+    static final int REPLY_CHARS_MAX = ENTRIES_MAX * MESSAGE_CHARS_MAX;
+
     /** A character takes up to nine bytes. */
-    private static final int LINE_BYTES_MAX = ENTRIES_MAX * (9 * MESSAGE_CHARS_MAX + 100);
+    private static final int LINE_BYTES_MAX = 9 * REPLY_CHARS_MAX + 100 * ENTRIES_MAX;
 
     private static final int TIMEOUT_MS = 5000;
 

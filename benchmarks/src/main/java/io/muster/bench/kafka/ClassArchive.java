@@ -27,7 +27,7 @@ final class ClassArchive {
             VOTERS.forEach(cluster::format);
             cluster.startVoters();
             cluster.createTopic(TOPIC, PARTITIONS);
-            try (var producer = new SteadyProducer(cluster.bootstrap(Listener.CLIENTS), TOPIC, PARTITIONS, 20)) {
+            try (var producer = new SteadyProducer(cluster.bootstrap(Listener.CLIENTS), TOPIC, PARTITIONS, 20, false)) {
                 producer.awaitRound();
                 int controller = cluster.controller();
                 cluster.kill(controller);

@@ -63,7 +63,7 @@ final class ComparedFigures {
             cluster.createTopic(TOPIC, PARTITIONS);
             cluster.awaitRecovery(TOPIC);
             String bootstrap = cluster.bootstrap(Listener.CLIENTS);
-            try (var producer = new SteadyProducer(bootstrap, TOPIC, PARTITIONS, RECORDS_PER_SECOND)) {
+            try (var producer = new SteadyProducer(bootstrap, TOPIC, PARTITIONS, RECORDS_PER_SECOND, false)) {
                 for (int i = 0; i < WARM_UP_ROUNDS; i++) {
                     producer.awaitRound();
                 }

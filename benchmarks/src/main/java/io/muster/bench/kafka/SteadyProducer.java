@@ -30,6 +30,9 @@ final class SteadyProducer implements AutoCloseable {
             "reconnect.backoff.ms", 20,
             "reconnect.backoff.max.ms", 100);
 
+    /** A value is this and a number that counts up from 0. */
+    static final String PREFIX = "record-";
+
     private final KafkaProducer<String, String> producer;
     private final String topic;
     private final int partitions;
@@ -42,9 +45,9 @@ final class SteadyProducer implements AutoCloseable {
     private final AtomicLong longestWaitNs = new AtomicLong();
     private final AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
 
-    SteadyProducer(String bootstrap, String topic, int partitions, int perSecond) {
+    SteadyProducer(String bootstrap, String topic, int partitions, int perSecond, boolean isIdempotent) {
         Map<String, Object> config = clientConfig(bootstrap);
-        config.putAll(Map.of("acks", "all", "enable.idempotence", false, "linger.ms", 0));
+        config.putAll(Map.of("acks", "all", "enable.idempotence", isIdempotent, "linger.ms", 0));
         this.producer = new KafkaProducer<>(config, new StringSerializer(), new StringSerializer());
         this.topic = topic;
         this.partitions = partitions;
@@ -64,7 +67,7 @@ final class SteadyProducer implements AutoCloseable {
         long number = next.get();
         pending.add(number);
         next.incrementAndGet();
-        String value = "record-" + number;
+        String value = PREFIX + number;
         var record = new ProducerRecord<String, String>(topic, (int) (number % partitions), null, value);
         var unused = producer.send(record, (stored, error) -> {
             if (error == null) {

@@ -49,7 +49,6 @@ record Clients(ComparedCluster cluster) {
 
     KafkaProducer<String, String> producer(Map<String, Object> settings) {
         Map<String, Object> config = SteadyProducer.clientConfig(bootstrap());
-        config.put("enable.idempotence", false);
         config.putAll(settings);
         return new KafkaProducer<>(config, new StringSerializer(), new StringSerializer());
     }

@@ -15,13 +15,14 @@ import java.util.Map;
 import java.util.concurrent.FutureTask;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Every acknowledged record is at its offset, during each fault and after it. */
+/** Every acknowledged record is at its offset, once and in order, during each fault and after it. */
 @Tag("kafka")
 @Timeout(400)
 class KafkaFaultsTest {
@@ -29,6 +30,9 @@ class KafkaFaultsTest {
 
     /** Several records for each partition, and less than the lag at which a follower is evicted. */
     private static final Duration PAUSE = Duration.ofMillis(700);
+
+    private static final String LOG_OF_0_3_0 = "cd2a94577 7 AAAAAAAAAAAAAAA9_____wJHkVzTAAAAAAAAAAABottXqjkAAAGi21eqOf"
+            + "__________________AAAAARYAAAABCmZpcnN0AA\n";
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path dir;
@@ -73,16 +77,24 @@ class KafkaFaultsTest {
 
     @Test
     void anAcknowledgementBeforeReplicationIsDetected() throws IOException {
+        assertDetected("awaitCommit(write, deadlineNs);", "", Traffic.LOST);
+    }
+
+    @Test
+    void aRetryThatIsStoredAgainIsDetected() throws IOException {
+        assertDetected("if (!first.hasProducerId())", "if (true)", Traffic.DISORDER);
+    }
+
+    private void assertDetected(String right, String wrong, String finding) throws IOException {
         String source = Files.readString(Clients.EXAMPLES.resolve("kafka-broker/src/main/java/broker/Produce.java"));
-        String wait = "awaitCommit(write, deadlineNs);";
-        assertThat(source).containsOnlyOnce(wait);
-        Path planted = Files.writeString(dir.resolve("Produce.java"), source.replace(wait, ""));
+        assertThat(source).containsOnlyOnce(right);
+        Path planted = Files.writeString(dir.resolve("Produce.java"), source.replace(right, wrong));
 
         try (var cluster = Clients.startCluster(dir, planted);
                 var traffic = new Traffic(cluster)) {
             assertThatThrownBy(() -> killWithLaggingFollowers(cluster, traffic))
                     .isInstanceOf(AssertionError.class)
-                    .hasMessageContaining(Traffic.LOST);
+                    .hasMessageContaining(finding);
         }
     }
 
@@ -105,6 +117,32 @@ class KafkaFaultsTest {
             cluster.start(3);
 
             assertThat(read.get().lines()).containsExactly("kept");
+        }
+    }
+
+    @Test
+    void aLogOfAnEarlierReleaseOpensAndGrows() throws Exception {
+        try (var cluster = Clients.startCluster(dir)) {
+            Clients clients = new Clients(cluster);
+            cluster.createTopic(TOPIC, 1);
+            assertThat(clients.kcat(List.of("replaced"), "-P", "-t", TOPIC).exitCode())
+                    .isZero();
+            cluster.awaitRecovery(TOPIC);
+            VOTERS.forEach(cluster::kill);
+            for (int node : VOTERS) {
+                try (var files = Files.newDirectoryStream(cluster.disk(node).resolve("data"), TOPIC + ".*.log")) {
+                    Files.writeString(files.iterator().next(), LOG_OF_0_3_0);
+                }
+            }
+            cluster.startVoters();
+
+            try (var producer = clients.producer(Map.of())) {
+                assertThat(producer.send(new ProducerRecord<>(TOPIC, "second"))
+                                .get()
+                                .offset())
+                        .isEqualTo(1);
+            }
+            assertThat(clients.kcat(List.of(), "-C", "-t", TOPIC, "-e").lines()).containsExactly("first", "second");
         }
     }
 

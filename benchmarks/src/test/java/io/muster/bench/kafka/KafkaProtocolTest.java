@@ -4,7 +4,6 @@ import static io.muster.bench.kafka.ComparedCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.muster.bench.kafka.Clients.Output;
 import io.muster.bench.kafka.ComparedCluster.Listener;
 import io.muster.client.Answers;
 import io.muster.client.MusterAdmin;
@@ -18,6 +17,8 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Future;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -25,11 +26,23 @@ import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.requests.ProduceRequest;
+import org.apache.kafka.common.requests.ProduceResponse;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -43,6 +56,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("kafka")
 @Timeout(60)
 class KafkaProtocolTest {
+    private static final Duration RETRY_BACKOFF = Duration.ofMillis(50);
+
     private static Clients clients;
 
     @BeforeAll
@@ -96,7 +111,7 @@ class KafkaProtocolTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"acks=all", "acks=1", "acks=0", "compression.codec=gzip"})
+    @ValueSource(strings = {"acks=all", "acks=1", "acks=0", "compression.codec=gzip", "enable.idempotence=true"})
     void kcatReadsWhatItWrote(String setting) throws Exception {
         String topic = create("kcat-" + setting.replace('=', '-')).topic();
         List<String> lines = List.of("a".repeat(500), "b".repeat(500));
@@ -137,20 +152,10 @@ class KafkaProtocolTest {
     void aProducerWithoutAcksFollowsALeaderThatMoves() throws Exception {
         TopicPartition partition = create("unacknowledged");
         try (var producer = clients.producer(Map.of("acks", "0"));
-                var consumer = clients.consumer(Map.of());
-                var admin = MusterAdmin.connect(clients.cluster().bootstrap(Listener.MUSTER))) {
-            int next = producer.partitionsFor(partition.topic()).get(0).leader().id() % 3 + 1;
-            Answers.await(admin.movePartition(MovePartitionRequest.newBuilder()
-                    .setResource(partition.topic())
-                    .setTo(next)
-                    .build()));
-            clients.cluster()
-                    .launcher
-                    .await(
-                            "the new leader",
-                            () -> consumer.listTopics().getOrDefault(partition.topic(), List.of()).stream()
-                                    .anyMatch(info -> info.leader() != null
-                                            && info.leader().id() == next));
+                var consumer = clients.consumer(Map.of())) {
+            moveLeader(
+                    partition,
+                    producer.partitionsFor(partition.topic()).get(0).leader().id());
 
             clients.cluster().launcher.await("a stored record", () -> {
                 var unused = producer.send(new ProducerRecord<>(partition.topic(), "x"));
@@ -159,17 +164,127 @@ class KafkaProtocolTest {
         }
     }
 
-    @Test
-    void aRecordOverTheLimitIsRefused() throws Exception {
-        create("large");
-        try (var producer = clients.producer(Map.of())) {
-            var tooLarge = producer.send(new ProducerRecord<>("large", "x".repeat(17_000)));
-            assertThatThrownBy(tooLarge::get).hasCauseInstanceOf(RecordTooLargeException.class);
-            assertThat(producer.send(new ProducerRecord<>("large", "x".repeat(16_000)))
-                            .get()
-                            .offset())
-                    .isZero();
+    /** Returns the new leader. */
+    private static int moveLeader(TopicPartition partition, int from) {
+        int next = from % 3 + 1;
+        try (var admin = MusterAdmin.connect(clients.cluster().bootstrap(Listener.MUSTER))) {
+            Answers.await(admin.movePartition(MovePartitionRequest.newBuilder()
+                    .setResource(partition.topic())
+                    .setTo(next)
+                    .build()));
         }
+        clients.cluster()
+                .launcher
+                .await(
+                        "the new leader",
+                        () -> ComparedCluster.VOTERS.stream().allMatch(node -> leader(partition, node) == next));
+        return next;
+    }
+
+    private static int leader(TopicPartition partition, int asked) {
+        return TopicView.ask(clients.cluster().port(asked, Listener.CLIENTS), partition.topic())
+                .flatMap(view -> view.partitions().get(0).leaderId)
+                .orElse(-1);
+    }
+
+    /** Compressed, they arrive in one batch, and together they exceed one reply to a follower. */
+    @Test
+    void recordsUpToKafkasDefaultMaximumAreReplicated() throws Exception {
+        String topic = create("large").topic();
+        String largest = "x".repeat(1_048_588 - 72); // the headers of the batch and the record
+        Map<String, Object> settings = Map.of(
+                "max.request.size",
+                2 << 20,
+                "batch.size",
+                8 << 20,
+                "compression.type",
+                "gzip",
+                "linger.ms",
+                10_000,
+                "request.timeout.ms",
+                30_000);
+        List<Future<RecordMetadata>> sent = new ArrayList<>();
+        try (var producer = clients.producer(settings)) {
+            var tooLarge = producer.send(new ProducerRecord<>(topic, largest + "x"));
+            producer.flush();
+            assertThatThrownBy(tooLarge::get).hasCauseInstanceOf(RecordTooLargeException.class);
+            for (int i = 0; i < 6; i++) {
+                sent.add(producer.send(new ProducerRecord<>(topic, largest)));
+            }
+        }
+        assertThat(sent.get(5).get().offset()).isEqualTo(5);
+        assertThat(read(topic)).hasSize(6).allMatch(largest::equals);
+    }
+
+    @Test
+    void aNewLeaderRecognizesRetries() throws Exception {
+        TopicPartition partition = create("retries");
+        int first = leader(partition, 1);
+        awaitResponse(partition, first, batch(7, 0, 0, "a", "b"), Errors.NONE, 0);
+        awaitResponse(partition, first, batch(7, 0, 2, "c"), Errors.NONE, 2);
+
+        int next = moveLeader(partition, first);
+
+        awaitResponse(partition, next, batch(7, 0, 0, "a", "b"), Errors.NONE, 0);
+        // The log has only the start of these batches, as if replication had stopped there.
+        awaitResponse(partition, next, batch(7, 0, 2, "c", "d"), Errors.NONE, 2);
+        awaitResponse(partition, next, batch(8, 0, 0, "other"), Errors.NONE, 4);
+        awaitResponse(partition, next, batch(7, 0, 2, "c", "d", "e"), Errors.DUPLICATE_SEQUENCE_NUMBER, -1);
+        assertThat(read("retries")).containsExactly("a", "b", "c", "d", "other", "e");
+    }
+
+    @Test
+    void gapsAndOldEpochsAreRefused() throws Exception {
+        TopicPartition partition = create("gaps");
+        int leader = leader(partition, 1);
+        awaitResponse(partition, leader, batch(7, 0, 0, "a"), Errors.NONE, 0);
+
+        assertThat(produce(partition, leader, batch(7, 0, 2, "early")).errorCode())
+                .isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER.code());
+        awaitResponse(partition, leader, batch(7, 0, 2, "early"), Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, -1);
+        awaitResponse(partition, leader, batch(7, 1, 0, "b"), Errors.NONE, 1);
+        awaitResponse(partition, leader, batch(7, 0, 1, "late"), Errors.INVALID_PRODUCER_EPOCH, -1);
+        assertThat(read("gaps")).containsExactly("a", "b");
+    }
+
+    private static MemoryRecords batch(long producer, int epoch, int sequence, String... values) {
+        SimpleRecord[] records = Stream.of(values)
+                .map(value -> new SimpleRecord(1_000, value.getBytes(StandardCharsets.UTF_8)))
+                .toArray(SimpleRecord[]::new);
+        return MemoryRecords.withIdempotentRecords(Compression.NONE, producer, (short) epoch, sequence, records);
+    }
+
+    /** Retries as a producer does, and checks the final response. */
+    private static void awaitResponse(
+            TopicPartition partition, int node, MemoryRecords batch, Errors error, long offset) throws IOException {
+        PartitionProduceResponse response = produce(partition, node, batch);
+        while (Errors.forCode(response.errorCode()).exception() instanceof RetriableException) {
+            SteadyProducer.sleep(RETRY_BACKOFF);
+            response = produce(partition, node, batch);
+        }
+        assertThat(Errors.forCode(response.errorCode())).isEqualTo(error);
+        assertThat(response.baseOffset()).isEqualTo(offset);
+    }
+
+    private static PartitionProduceResponse produce(TopicPartition partition, int node, MemoryRecords batch)
+            throws IOException {
+        var data = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(1_000);
+        data.topicData()
+                .add(new TopicProduceData()
+                        .setName(partition.topic())
+                        .setPartitionData(List.of(new PartitionProduceData().setRecords(batch))));
+        var response = (ProduceResponse)
+                SingleRequest.send(clients.cluster().port(node, Listener.CLIENTS), new ProduceRequest(data, (short) 9));
+        return response.data()
+                .responses()
+                .iterator()
+                .next()
+                .partitionResponses()
+                .get(0);
+    }
+
+    private static List<String> read(String topic) throws IOException, InterruptedException {
+        return clients.kcat(List.of(), "-C", "-t", topic, "-e").lines();
     }
 
     @Test
@@ -196,14 +311,9 @@ class KafkaProtocolTest {
     }
 
     @Test
-    void groupsTransactionsAndIdempotenceFail() throws Exception {
+    void groupsAndTransactionsFail() throws Exception {
         create("plain");
-        try (var producer = clients.producer(Map.of("enable.idempotence", true))) {
-            assertThatThrownBy(() ->
-                            producer.send(new ProducerRecord<>("plain", "x")).get())
-                    .hasRootCauseInstanceOf(UnsupportedVersionException.class);
-        }
-        try (var producer = clients.producer(Map.of("enable.idempotence", true, "transactional.id", "t"))) {
+        try (var producer = clients.producer(Map.of("transactional.id", "t"))) {
             assertThatThrownBy(producer::initTransactions).hasStackTraceContaining("not supported");
         }
         try (var consumer = clients.consumer(Map.of("group.id", "g"))) {
@@ -212,9 +322,6 @@ class KafkaProtocolTest {
                     .isInstanceOf(UnsupportedVersionException.class);
         }
         assertThat(clients.kcat(List.of(), "-G", "g", "plain").errors()).contains("not supported");
-        Output idempotent = clients.kcat(List.of("x"), "-P", "-t", "plain", "-X", "enable.idempotence=true");
-        assertThat(idempotent.errors()).contains("not supported");
-        assertThat(clients.kcat(List.of(), "-C", "-t", "plain", "-e").lines()).isEmpty();
     }
 
     /** "GET / HT", a negative size, a header that is cut short, and an unknown API. */

@@ -6,6 +6,8 @@ import io.muster.bench.kafka.Clients.Output;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -14,11 +16,12 @@ import java.util.regex.Pattern;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 
-/** Writes one topic with Kafka's producer and with {@code kcat}, and checks that both kinds of consumer find each acknowledged record at its offset. */
+/** Writes one topic with Kafka's producer and with {@code kcat}, and checks that both kinds of consumer find each acknowledged record at its offset, and the producer's once and in order. */
 final class Traffic implements AutoCloseable {
     static final String TOPIC = "orders";
     static final int PARTITIONS = 12;
     static final String LOST = "acknowledged records that are not at their offset";
+    static final String DISORDER = "records that repeat or precede an earlier one of their partition";
 
     private static final Pattern DELIVERED = Pattern.compile("delivered to partition (\\d+) \\(offset (\\d+)\\)");
 
@@ -36,7 +39,7 @@ final class Traffic implements AutoCloseable {
         clients = new Clients(cluster);
         cluster.createTopic(TOPIC, PARTITIONS);
         cluster.awaitRecovery(TOPIC);
-        producer = new SteadyProducer(clients.bootstrap(), TOPIC, PARTITIONS, 100);
+        producer = new SteadyProducer(clients.bootstrap(), TOPIC, PARTITIONS, 100, true);
         consumer = clients.consumer(Map.of());
         consumer.assign(partitions);
         consumer.seekToBeginning(partitions);
@@ -55,6 +58,7 @@ final class Traffic implements AutoCloseable {
             acknowledged.addAll(writtenByKcat);
             Set<TopicRecord> readByKcat = readWithKcat();
             assertThat(missing(acknowledged, readByKcat)).as(LOST).isEmpty();
+            assertThat(outOfOrder(readByKcat)).as(DISORDER).isEmpty();
             consumeToEnd();
             assertThat(missing(acknowledged, consumed)).as(LOST).isEmpty();
             assertThat(missing(List.copyOf(consumed), readWithKcat()))
@@ -67,6 +71,23 @@ final class Traffic implements AutoCloseable {
 
     private static List<TopicRecord> missing(List<TopicRecord> expected, Set<TopicRecord> found) {
         return expected.stream().filter(record -> !found.contains(record)).toList();
+    }
+
+    private static List<TopicRecord> outOfOrder(Set<TopicRecord> found) {
+        Map<Integer, Long> highest = new HashMap<>();
+        List<TopicRecord> wrong = new ArrayList<>();
+        for (TopicRecord record : found.stream()
+                .sorted(Comparator.comparingLong(TopicRecord::offset))
+                .toList()) {
+            if (record.value().startsWith(SteadyProducer.PREFIX)) {
+                long number = Long.parseLong(record.value().substring(SteadyProducer.PREFIX.length()));
+                if (number <= highest.getOrDefault(record.partition(), -1L)) {
+                    wrong.add(record);
+                }
+                highest.merge(record.partition(), number, Math::max);
+            }
+        }
+        return wrong;
     }
 
     private void writeWithKcat() throws IOException, InterruptedException {
