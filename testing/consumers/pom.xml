@@ -19,6 +19,7 @@
     <consumers.phase>none</consumers.phase>
     <examples.phase>none</examples.phase>
     <service.phase>none</service.phase>
+    <debezium.phase>none</debezium.phase>
     <service.tags>deploy</service.tags>
     <!-- no class path is made of these dependencies -->
     <enforcer.skip>true</enforcer.skip>
@@ -101,6 +102,9 @@
             </goals>
             <configuration>
               <projectsDirectory>../../examples</projectsDirectory>
+              <pomExcludes>
+                <pomExclude>debezium/pom.xml</pomExclude>
+              </pomExcludes>
               <cloneProjectsTo>${project.build.directory}/examples</cloneProjectsTo>
               <reportsDirectory>${project.build.directory}/example-reports</reportsDirectory>
               <goals>
@@ -144,6 +148,36 @@
               </properties>
               <streamLogs>true</streamLogs>
               <timeoutInSeconds>1200</timeoutInSeconds>
+            </configuration>
+          </execution>
+          <!-- The Debezium example on PostgreSQL: its faults, then run.sh. -->
+          <execution>
+            <id>debezium</id>
+            <phase>${debezium.phase}</phase>
+            <goals>
+              <goal>install</goal>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <projectsDirectory>../../examples</projectsDirectory>
+              <pomIncludes combine.self="override">
+                <pomInclude>debezium/pom.xml</pomInclude>
+              </pomIncludes>
+              <cloneProjectsTo>${project.build.directory}/debezium</cloneProjectsTo>
+              <reportsDirectory>${project.build.directory}/debezium-reports</reportsDirectory>
+              <goals>
+                <goal>verify</goal>
+                <goal>org.codehaus.mojo:exec-maven-plugin:3.6.3:exec</goal>
+              </goals>
+              <profiles>
+                <profile>postgres</profile>
+              </profiles>
+              <properties>
+                <exec.executable>bash</exec.executable>
+                <exec.args>run.sh</exec.args>
+              </properties>
+              <streamLogs>true</streamLogs>
+              <timeoutInSeconds>900</timeoutInSeconds>
             </configuration>
           </execution>
         </executions>
