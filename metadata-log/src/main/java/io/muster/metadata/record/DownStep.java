@@ -151,6 +151,31 @@ enum DownStep {
                     .clearWritten()
                     .setConstantColumns(rows.getConstantColumns() & ~added);
         }
+    },
+
+    /** Checkpoints do not affect routes. */
+    FROM_8 {
+        @Override
+        void record(Record.Builder record) {
+            record.clearCheckpoints();
+        }
+
+        @Override
+        void chunk(SnapshotChunk.Builder chunk) {
+            chunk.clearCheckpoints();
+        }
+
+        @Override
+        void header(SnapshotHeader.Builder header) {
+            header.clearTrailingCheckpointBatches();
+        }
+
+        @Override
+        void batch(Batch.Builder batch) {
+            if (batch.getCause().getKind() == CauseKind.CHECKPOINT) {
+                batch.getCauseBuilder().setKind(CauseKind.CLOCK);
+            }
+        }
     };
 
     static DownStep from(int level) {
@@ -160,6 +185,7 @@ enum DownStep {
             case 5 -> FROM_5;
             case 6 -> FROM_6;
             case 7 -> FROM_7;
+            case 8 -> FROM_8;
             default -> throw new IllegalArgumentException("format level " + level + " has no DownStep");
         };
     }
