@@ -4,7 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.client.Answers;
+import io.muster.client.MusterAdmin;
 import io.muster.client.MusterClient;
+import io.muster.rpc.v1.ListCheckpointsRequest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -70,6 +73,7 @@ class FaultsIT {
         }
         await("a snapshot", () -> changes.hasReached(large, 1));
         killAndRestart(changes.lastNode(large), "kill -9 in a snapshot");
+        awaitSavedSnapshots();
         int fromSnapshots = changes.fromSnapshots();
 
         int repeated = changes.repeated();
@@ -120,6 +124,19 @@ class FaultsIT {
         awaitRows(event);
         nodes.start(node);
         awaitBalance("the node's return");
+    }
+
+    private void awaitSavedSnapshots() throws Exception {
+        var request = ListCheckpointsRequest.newBuilder().setWithValues(true).build();
+        try (MusterAdmin admin = MusterAdmin.connect(nodes.bootstrap())) {
+            await("saved snapshots", () -> {
+                long saved = Answers.await(admin.listCheckpoints(request)).getCheckpointsList().stream()
+                        .filter(each -> !each.getValue().toStringUtf8().contains("\"snapshot_completed\":false"))
+                        .count();
+                return saved == Database.TABLES.size();
+            });
+        }
+        awaitRows("saved snapshots");
     }
 
     private int leader(String table) {
