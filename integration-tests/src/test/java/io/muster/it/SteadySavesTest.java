@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The volume of 25 minutes at the rate limit. A long hand-over lifts that limit, so it takes seconds. */
+/** The volume of 25 minutes at the rate limit. A long hand-over lifts that limit, so it takes a minute. */
 @Tag("quorum")
 class SteadySavesTest {
     private static final long MIB = 1 << 20;
@@ -58,7 +58,6 @@ class SteadySavesTest {
             for (int step = 0; step < 4; step++) {
                 save(64 * MIB);
                 long diskBytes = size(cluster.node(1).dir().toFile());
-                System.out.println("heap " + liveHeapBytes() / MIB + " MiB, disk " + diskBytes / MIB + " MiB");
                 assertThat(diskBytes).isLessThan(RETENTION_BYTES + RAFT_LOG_BYTES);
             }
 
