@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Measures Muster and prints the tables of docs/benchmarks.md.
 #
-#   benchmarks/run.sh [PART...]     default: all parts but kafka and processes
+#   benchmarks/run.sh [PART...]     default: all parts but kafka, processes and peers
 #
 # Timed parts, which need an otherwise idle machine:
 #   failover    the faults of `muster demo`; needs root
@@ -14,12 +14,13 @@
 #   check       the check of an ownership
 #   kafka       examples/kafka-broker beside Kafka, which is downloaded: a table and the README's chart
 #   processes   Muster's column of that table alone
+#   peers       one application on Muster, on Helix with ZooKeeper and on Pekko, which are downloaded
 # Parts whose results do not depend on the machine's load:
 #   heap        heap for each partition and replica
 #   jars        the dependencies of each artifact
 #   placement   replicas moved as brokers join and leave, among BROKERS (30) and PARTITIONS (10000)
 #
-# RUNS (3) sets the repetitions of failover, embedded, large, start and kafka.
+# RUNS (3) sets the repetitions of failover, embedded, large, start, kafka and the kills of peers.
 # MUSTER_SKIP_BUILD=1 measures what was built before.
 # MUSTER_DIST names another unpacked distribution to measure, by its absolute path.
 set -euo pipefail
@@ -56,6 +57,18 @@ compare() { # compare [KAFKA-CLASS-PATH CHART]
         io.muster.bench.kafka.KafkaComparison examples "$dist" "$runs" "$@"
 }
 
+peers() {
+    local peer libraries class_paths=()
+    local logger=("$dist"/lib/{slf4j-api,logback}-*.jar)
+    mvn -B -q -Ppeers -pl benchmarks/helix,benchmarks/pekko package >&2
+    for peer in "$PWD"/benchmarks/{helix,pekko}; do
+        libraries=$(printf '%s:' "$PWD/benchmarks/target/classes" "${logger[@]}")$(<"$peer/target/classpath.txt")
+        "${java}c" -proc:none -d "$peer/target/classes" -cp "$libraries" "$peer"/src/main/java/io/muster/bench/*/*.java
+        class_paths+=("$peer/target/classes:$peer/src/main/resources:$libraries")
+    done
+    observe peers.PeerComparison "$runs" "${class_paths[@]}"
+}
+
 faults() {
     local tools=$PWD/benchmarks/target
     gcc -O2 -o "$tools/slowlink" benchmarks/src/main/c/slowlink.c
@@ -80,6 +93,7 @@ for part in "${parts[@]}"; do
             compare "$(<benchmarks/kafka/target/classpath.txt)" benchmarks/target/kafka.svg
             ;;
         processes) compare ;;
+        peers) peers ;;
         heap)
             bench HeapPerPartition
             observe cluster.HeapPerReplica "$dist" 50000 3

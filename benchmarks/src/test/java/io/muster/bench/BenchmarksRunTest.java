@@ -3,6 +3,7 @@ package io.muster.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.bench.cluster.ManyBrokers;
+import io.muster.bench.peers.PeerComparison;
 import io.muster.bench.placement.PlacementFigures;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -38,6 +39,12 @@ class BenchmarksRunTest {
         String distribution = Objects.requireNonNull(System.getProperty("muster.dist"));
         assertThat(publishedRows(() -> ManyBrokers.main(new String[] {distribution, "3", "30"})))
                 .contains("| kill -9 of the controller: partitions released | 0 |");
+    }
+
+    @Test
+    void mustersColumnOfTheComparisonWithPeers() throws Throwable {
+        assertThat(publishedRows(() -> PeerComparison.main(new String[] {"1"})))
+                .contains("| SIGSTOP for 10 s: partitions with two owners | 0 |");
     }
 
     /** The rows that the benchmark prints below its header; each must have its title in the page. */

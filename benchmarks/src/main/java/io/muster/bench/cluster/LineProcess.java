@@ -9,13 +9,13 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** A child process that answers each line of its input with one line, and exits at the end of the input. Not thread-safe. */
-final class LineProcess implements AutoCloseable {
+public final class LineProcess implements AutoCloseable {
     private final Process process;
     private final Path log;
     private final PrintStream input;
     private final BufferedReader output;
 
-    LineProcess(List<String> command, Path log) throws IOException {
+    public LineProcess(List<String> command, Path log) throws IOException {
         this.log = log;
         process = new ProcessBuilder(command).redirectError(log.toFile()).start();
         input = new PrintStream(process.getOutputStream(), true, StandardCharsets.UTF_8);
@@ -23,11 +23,16 @@ final class LineProcess implements AutoCloseable {
     }
 
     String ask(String line) {
-        input.println(line);
+        tell(line);
         return readLine();
     }
 
-    String readLine() {
+    /** Sends a line without waiting for an answer. Any thread may call this. */
+    public void tell(String line) {
+        input.println(line);
+    }
+
+    public String readLine() {
         try {
             String line = output.readLine();
             if (line == null) {
@@ -39,7 +44,7 @@ final class LineProcess implements AutoCloseable {
         }
     }
 
-    ProcessHandle handle() {
+    public ProcessHandle handle() {
         return process.toHandle();
     }
 

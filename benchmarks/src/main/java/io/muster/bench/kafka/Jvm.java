@@ -4,13 +4,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** How a node's JVM is started. Both systems get the same heap and collector, and on two cores no optimising compiler, like {@code muster node}. */
-record Jvm(String classPath, List<String> flags) {
-    Jvm(String classPath, String... flags) {
+/** How a node's JVM is started. Compared systems get the same heap and collector, and on two cores no optimising compiler, like {@code muster node}. */
+public record Jvm(String classPath, List<String> flags) {
+    public Jvm(String classPath, String... flags) {
         this(classPath, List.of(flags));
     }
 
-    List<String> command(String... arguments) {
+    public List<String> command(String... arguments) {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         List<String> command = new ArrayList<>(List.of(java, "-XX:+UseG1GC", "-Xms256m", "-Xmx512m", "-cp", classPath));
         if (Runtime.getRuntime().availableProcessors() <= 2) {

@@ -1,0 +1,4 @@
+@NullMarked
+package io.muster.bench.peers;
+
+import org.jspecify.annotations.NullMarked;
