@@ -100,9 +100,12 @@ public final class PekkoNode {
                 .toList();
         String[] hostAndPort = own.split(":", -1);
         Config node = ConfigFactory.parseMap(Map.of(
-                "pekko.remote.artery.canonical.hostname", hostAndPort[0],
-                "pekko.remote.artery.canonical.port", Integer.parseInt(hostAndPort[1]),
-                "pekko.cluster.seed-nodes", seeds));
+                "pekko.remote.artery.canonical.hostname",
+                hostAndPort[0],
+                "pekko.remote.artery.canonical.port",
+                Integer.parseInt(hostAndPort[1]),
+                "pekko.cluster.seed-nodes",
+                seeds));
         return ConfigFactory.load(node.withFallback(ConfigFactory.defaultApplication()));
     }
 
