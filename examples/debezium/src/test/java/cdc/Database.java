@@ -39,7 +39,8 @@ final class Database implements AutoCloseable {
         String rows = IntStream.rangeClosed(size + 1, size + count)
                 .mapToObj(id -> id + "\n")
                 .collect(Collectors.joining());
-        connection.unwrap(PGConnection.class).getCopyAPI().copyIn("COPY " + table + " FROM STDIN", new StringReader(rows));
+        String sql = "COPY " + table + " FROM STDIN";
+        connection.unwrap(PGConnection.class).getCopyAPI().copyIn(sql, new StringReader(rows));
         sizes.put(table, size + count);
     }
 

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Test;
 
 /** Which offsets may be saved. A record's topic serves as its name. */
 class DeliveryTest implements RecordCommitter<ChangeEvent<SourceRecord, SourceRecord>> {
-    private static final Schema ROW = SchemaBuilder.struct().name("t.Envelope").field("op", Schema.STRING_SCHEMA).build();
+    private static final Schema ROW =
+            SchemaBuilder.struct().name("t.Envelope").field("op", Schema.STRING_SCHEMA).build();
 
     private record Event(SourceRecord key, SourceRecord value, String destination, Integer partition)
             implements ChangeEvent<SourceRecord, SourceRecord> {}
