@@ -71,6 +71,7 @@ start_log_broker() { # LENGTH
 start_broker() {
     format "$1" process.roles=broker "broker.rack=rack-$1" broker.tags=disk=ssd "broker.endpoints=http=app-$1.invalid:80"
     ((level < 6)) || echo "broker.version=v$1" >>"$1.properties"
+    ((level < 8)) || echo broker.load.interval.ms=1000 >>"$1.properties"
     start "$1"
 }
 
@@ -101,6 +102,7 @@ admin resources create deleted --partitions 2 --replicas 1
 admin resources create ledger --partitions 2 --replicas 2 --state durable --ownership fenced --tags disk=ssd
 admin resources delete deleted
 admin brokers lift-hold --for 1h
+((level < 8)) || await has_history "became heavier"
 answers=("brokers list" "resources list" "partitions list")
 if ((level >= 2)); then
     admin balance pause --for 1h

@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** Like DataBroker, and saves the checkpoint of ledger/0 in each lead and release. */
+/** Like DataBroker. It saves the checkpoint of ledger/0 in each lead and release, and reports a load that is no power of two. */
 public class SavingBroker implements Workload {
     public static void main(String[] args) throws Exception {
         Muster.builder(Path.of(args[0]))
@@ -19,6 +19,9 @@ public class SavingBroker implements Workload {
     @Override
     public void lead(Ownership ownership) {
         save(ownership, "led");
+        if (ownership.partition().resource().equals("ledger")) {
+            ownership.reportLoad(3);
+        }
     }
 
     @Override
