@@ -31,7 +31,7 @@ spec:
   uris: ["spiffe://cluster.local/ns/retail/sa/shop"] # security.shared.identity
   dnsNames: ["*.shop-nodes.retail.svc"]
   usages: [digital signature, server auth, client auth]
-  privateKey: {algorithm: ECDSA}
+  privateKey: {algorithm: ECDSA, rotationPolicy: Always} # before 1.18, cert-manager would keep a leaked key
 ---
 apiVersion: cert-manager.io/v1
 kind: Certificate
@@ -41,4 +41,4 @@ spec:
   issuerRef: {name: shop-ca}
   uris: ["spiffe://cluster.local/operator/admin"]
   usages: [digital signature, client auth]
-  privateKey: {algorithm: ECDSA}
+  privateKey: {algorithm: ECDSA, rotationPolicy: Always}

@@ -134,6 +134,9 @@ class SharedCertificateTest {
                                 ChangeVotersRequest.newBuilder().setAdd(4).build())))
                         .hasMessageContaining("controller.quorum.auto.join.enable");
                 assertThatThrownBy(() -> revoke(operator, "node/all")).hasMessageContaining("identity of all nodes");
+                String inUse = chain(shared)[0].getSerialNumber().toString(16);
+                assertThatThrownBy(() -> revoke(operator, inUse)).hasMessageContaining("identity of all nodes");
+                assertThat(revoke(operator, "1f")).isEqualTo("The certificate 1f is revoked");
                 assertThat(revoke(operator, "viewer/page")).isEqualTo("All certificates of viewer/page are revoked");
                 assertThat(revoke(operator, "node/7")).contains("keeps its access");
             }

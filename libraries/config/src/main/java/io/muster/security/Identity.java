@@ -195,6 +195,13 @@ public final class Identity implements AutoCloseable {
         return material.principal();
     }
 
+    /** True if all nodes share the own certificate, and {@code subject} is its serial number as {@link RevokedSubject} writes it. */
+    public boolean isSharedSerial(String subject) {
+        KeyMaterial now = material;
+        return now.principal().isAllNodes()
+                && now.chain().get(0).getSerialNumber().toString(16).equals(subject);
+    }
+
     /** When the own certificate, or one of its chain, ends; milliseconds since 1970. */
     public long endMs() {
         return Authorities.endMs(material.chain());

@@ -213,7 +213,13 @@ final class QuorumVoter implements VoterRole {
         controllerMetrics.watch(controller.runtime());
         this.ring = new FeedRing(log, Math.min(FeedRing.DEFAULT_MAX_BYTES, CACHE_BYTES_MAX));
         this.feed = new FeedService(ring, clusterId, System::nanoTime);
-        this.admin = new AdminService(controller.runtime(), System::nanoTime, others);
+        this.admin = new AdminService(
+                controller.runtime(),
+                System::nanoTime,
+                others,
+                subject -> channels.identity()
+                        .filter(own -> own.isSharedSerial(subject))
+                        .isPresent());
         StatusSummary summary = new StatusSummary(controller.runtime(), System::nanoTime);
         this.status = new StatusService(summary, admin);
         this.listeners =

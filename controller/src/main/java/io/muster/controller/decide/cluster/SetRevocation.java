@@ -18,6 +18,7 @@ import io.muster.rpc.v1.SetRevocationRequest;
 import io.muster.security.RevokedSubject;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * An operator revokes certificates, or lets them count again.
@@ -48,9 +49,13 @@ public record SetRevocation(SetRevocationRequest request, Voters voters, boolean
                 .toList();
     }
 
-    /** @throws MusterException FAILED_PRECONDITION if the request would lock out every node, so that nobody could undo it */
-    public static void checkSpares(SetRevocationRequest request, SharedIdentity shared) {
-        if (request.getRevoked() && shared.isRevokedBy(subject(request))) {
+    /**
+     * @param isSerialInUse tests for the serial number of the shared certificate that the controller uses
+     * @throws MusterException FAILED_PRECONDITION if the request would lock out every node, so that nobody could undo it
+     */
+    public static void checkSpares(
+            SetRevocationRequest request, SharedIdentity shared, Predicate<String> isSerialInUse) {
+        if (request.getRevoked() && (shared.isRevokedBy(subject(request)) || isSerialInUse.test(subject(request)))) {
             throw new MusterException(
                     ErrorCode.FAILED_PRECONDITION,
                     subject(request)

@@ -91,6 +91,7 @@ import io.muster.rpc.v1.TransferControllerRequest;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -107,12 +108,21 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
     private final ClusterQueries cluster;
     private final VoterChangeHandler voters;
     private final LeaseReach leaseReach;
+    private final Predicate<String> isSharedSerial;
+
+    /** For a node without TLS. */
+    public AdminService(ControllerRuntime controller, LongSupplier nanoClock, OtherNodes others) {
+        this(controller, nanoClock, others, subject -> false);
+    }
 
     /**
      * @param nanoClock the clock that the controller was given
      * @param others queries other nodes
+     * @param isSharedSerial tests for the serial number of the shared certificate that this node uses
      */
-    public AdminService(ControllerRuntime controller, LongSupplier nanoClock, OtherNodes others) {
+    public AdminService(
+            ControllerRuntime controller, LongSupplier nanoClock, OtherNodes others, Predicate<String> isSharedSerial) {
+        this.isSharedSerial = isSharedSerial;
         Replies replies = new Replies(controller);
         this.controller = controller;
         this.changes = new AdminChanges(controller, replies);
@@ -282,7 +292,7 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
     public void setRevocation(SetRevocationRequest request, StreamObserver<ChangeReply> reply) {
         reads.withImage(false, reply, image -> {
             Optional<SharedIdentity> shared = controller.settings().node().find(SecurityKeys.SHARED_IDENTITY);
-            shared.ifPresent(identity -> SetRevocation.checkSpares(request, identity));
+            shared.ifPresent(identity -> SetRevocation.checkSpares(request, identity, isSharedSerial));
             reads.withVoters(
                     SetRevocation.nodesTakenAway(request, image, reads.voters()),
                     reply,
