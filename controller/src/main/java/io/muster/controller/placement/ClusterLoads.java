@@ -83,11 +83,17 @@ final class ClusterLoads {
         }
     }
 
-    /** Negative if {@code a} is a better destination than {@code b} for the replica on {@code from}. */
+    /**
+     * Negative if {@code a} is a better destination than {@code b} for the replica on {@code from}. For a normal partition, brokers within
+     * the tolerance are equal, so that the caller can keep its resource spread.
+     */
     int compareDestinations(ReplicaTable table, int partition, int from, int a, int b) {
         LoadTotals totals = isPreferred(table, partition, from) ? led : held;
         long weight = weight(table, partition);
-        return Double.compare(totals.plannedLevelWith(weight, a), totals.plannedLevelWith(weight, b));
+        double onA = totals.plannedLevelWith(weight, a);
+        double onB = totals.plannedLevelWith(weight, b);
+        boolean areClose = !LoadTotals.isClearlyBelow(Math.min(onA, onB), Math.max(onA, onB));
+        return areClose && weight == table.group().weight() ? 0 : Double.compare(onA, onB);
     }
 
     private static boolean isPreferred(ReplicaTable table, int partition, int broker) {

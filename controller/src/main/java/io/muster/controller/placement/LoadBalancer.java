@@ -57,6 +57,7 @@ final class LoadBalancer {
     private boolean evenUntilRelief() {
         for (Change change : Change.values()) {
             run(change, Aim.SPREAD, Integer.MAX_VALUE);
+            run(change, Aim.WITHIN_SHARES, Integer.MAX_VALUE);
             run(change, Aim.TOTALS, Integer.MAX_VALUE);
             if (!isInRollout() && run(change, Aim.RELIEF, 1) > 0) {
                 return true;

@@ -26,6 +26,8 @@ final class LoadSearch {
     enum Aim {
         /** As {@link #TOTALS}, but only steps that also even out the count of a resource without reports. */
         SPREAD,
+        /** As {@link #TOTALS}, but no step that takes a resource without reports outside its fair shares. */
+        WITHIN_SHARES,
         TOTALS,
         /** Separates large partitions that alone overload their broker, although no other broker has room for one yet. */
         RELIEF
@@ -107,9 +109,7 @@ final class LoadSearch {
             cursor[from] = (cursor[from] + 1) % entries.length;
             if (group == null || !group.equals(candidates.group(entry))) {
                 group = candidates.group(entry);
-                destinations = aim == Aim.SPREAD && candidates.hasReports(entry)
-                        ? new int[0]
-                        : destinations(group, from, lower);
+                destinations = destinations(group, from, byCount(entry, from, lower));
             }
             int p = LoadCandidates.partition(entry);
             if (destinations.length > 0 && !group.table().isFrozen(p)) {
@@ -119,15 +119,29 @@ final class LoadSearch {
         return best;
     }
 
+    /** Those of {@code lower} that the aim admits, by their counts in the entry's group. */
+    private int[] byCount(long entry, int from, int[] lower) {
+        boolean hasReports = candidates.hasReports(entry);
+        if (aim != Aim.SPREAD && (aim != Aim.WITHIN_SHARES || hasReports)) {
+            return lower;
+        }
+        ReplicaMoves group = candidates.group(entry);
+        int surplusMax = aim == Aim.SPREAD ? -1 : 0;
+        return hasReports || surplus(group, from) <= 0
+                ? new int[0]
+                : Arrays.stream(lower)
+                        .filter(b -> surplus(group, b) <= surplusMax)
+                        .toArray();
+    }
+
     /** Those of {@code lower} that may get something of the group: by index for {@link Change#LEADER}, and otherwise in the same order. */
     private int[] destinations(ReplicaMoves group, int from, int[] lower) {
-        if (!group.fairShares().isCounted(from)
-                || (change == Change.LEADER && group.table().width() < 2)
-                || (aim == Aim.SPREAD && surplus(group, from) <= 0)) {
+        if (lower.length == 0
+                || !group.fairShares().isCounted(from)
+                || (change == Change.LEADER && group.table().width() < 2)) {
             return new int[0];
         }
         IntStream allowed = Arrays.stream(lower)
-                .filter(b -> aim != Aim.SPREAD || surplus(group, b) < 0)
                 .filter(b -> isOfLeaders
                         ? candidates.mayLead(group, b)
                         : group.fairShares().isCounted(b));

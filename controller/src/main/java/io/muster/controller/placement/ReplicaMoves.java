@@ -45,7 +45,7 @@ final class ReplicaMoves {
         this(table, fairShares, sink, null);
     }
 
-    /** @param loads if present, a replica that must move goes to the broker with the least load, whatever the fair shares */
+    /** @param loads if present, a replica that must move goes to a broker with the least load; the fair shares only break ties */
     ReplicaMoves(ReplicaTable table, FairShares fairShares, MoveSink sink, @Nullable ClusterLoads loads) {
         this.loads = loads;
         this.table = table;
@@ -427,9 +427,8 @@ final class ReplicaMoves {
         if (versions.isDeparting(from) && versions.prefers(a) != versions.prefers(b)) {
             return versions.prefers(a);
         }
-        int byRatio = loads == null
-                ? Double.compare(fullness(a), fullness(b))
-                : loads.compareDestinations(table, p, from, a, b);
+        int byLoad = loads == null ? 0 : loads.compareDestinations(table, p, from, a, b);
+        int byRatio = byLoad != 0 ? byLoad : Double.compare(fullness(a), fullness(b));
         if (byRatio != 0) {
             return byRatio < 0;
         }

@@ -200,6 +200,48 @@ class LoadsTest {
     }
 
     @Test
+    void aResourceWithoutReportsStaysSpreadWhileAllBrokersAreReplaced() {
+        create(100, 1);
+        report(p -> p == 0 ? 200 : LoadSteps.NORMAL);
+        decider.create("jobs", 10, 1);
+        Resource jobs = decider.image().resource("jobs").orElseThrow();
+
+        for (int id = 1; id <= BROKERS; id++) {
+            decider.join(Decider.record(BROKERS + id));
+            decider.settle();
+            drain(id);
+
+            assertThat(decider.image().brokers())
+                    .allSatisfy(broker -> assertThat(
+                                    decider.image().work(broker.id()).replicasIn(jobs))
+                            .isLessThanOrEqualTo(3));
+        }
+    }
+
+    /** The broker with one heavy partition fewer has room for all light ones. */
+    @Test
+    void aDrainKeepsAResourceWithoutReportsSpread() {
+        create(99, 1);
+        decider.create("jobs", 40, 1);
+        Resource jobs = decider.image().resource("jobs").orElseThrow();
+        decider.reportLoads(state -> state.resource().id() == jobs.id() ? LoadSteps.NORMAL : 800);
+
+        drain(1);
+
+        assertThat(IntStream.rangeClosed(2, BROKERS)
+                        .map(id -> decider.image().work(id).replicasIn(jobs)))
+                .containsOnly(10);
+    }
+
+    private void drain(int id) {
+        decider.run(new StartOperation(StartOperationRequest.newBuilder()
+                .setKind(OperationKind.DRAIN)
+                .addBrokers(id)
+                .build()));
+        decider.settle();
+    }
+
+    @Test
     void neitherADrainNorANewResourceAddsToTheBrokerOfAHugePartition() {
         create(60, 1);
         reportOnFirst(6400);
@@ -209,11 +251,7 @@ class LoadsTest {
                 applied -> assertThat(applied.after().work(1).replicas()).isOne());
 
         decider.create("jobs", 12, 1);
-        decider.run(new StartOperation(StartOperationRequest.newBuilder()
-                .setKind(OperationKind.DRAIN)
-                .addBrokers(2)
-                .build()));
-        decider.settle();
+        drain(2);
 
         assertThat(decider.replicas(2)).isZero();
     }
