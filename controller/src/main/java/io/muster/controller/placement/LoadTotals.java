@@ -103,7 +103,7 @@ final class LoadTotals {
      * @param movable the weight of those small ones
      */
     boolean isRelieved(long weight, int from, int to, long movable) {
-        return isLarge(weight) && isClearlyBelow(level(all[to] - movable + weight, to), largeLevel(from));
+        return isLarge(weight) && isClearlyBelow(upperLevel(to) + level(weight - movable, to), largeLevel(from));
     }
 
     /** How much a move lowers the higher level of its two brokers, by all partitions or by the large ones. */

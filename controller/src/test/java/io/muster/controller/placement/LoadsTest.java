@@ -233,6 +233,15 @@ class LoadsTest {
                 .containsOnly(10);
     }
 
+    /** Twelve equal partitions cannot be even on five brokers, and each is a large one. */
+    @Test
+    void noiseMovesNoLargePartitionToABrokerWithOneFewer() {
+        create(12, 1);
+        decider.reportLoads(state -> decider.replicas(state.leader()) == 2 ? 84 : 100);
+
+        assertThat(decider.balance()).isZero();
+    }
+
     private void drain(int id) {
         decider.run(new StartOperation(StartOperationRequest.newBuilder()
                 .setKind(OperationKind.DRAIN)
