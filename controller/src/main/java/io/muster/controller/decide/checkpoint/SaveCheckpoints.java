@@ -25,6 +25,10 @@ import java.util.Optional;
 public record SaveCheckpoints(List<Report> reports) implements Command<List<CheckpointResults>> {
     /** The saves of one broker at one broker epoch. */
     public record Report(int broker, long brokerEpoch, List<CheckpointSave> saves) {
+        public Report {
+            saves = List.copyOf(saves);
+        }
+
         /** Omits the values, which must not reach a log. */
         @Override
         public String toString() {
