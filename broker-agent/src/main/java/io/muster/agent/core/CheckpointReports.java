@@ -125,6 +125,8 @@ final class CheckpointReports {
             forget(saves);
         } else if (grant == null || saves.ownership.isLost()) {
             fail(saves);
+            saves.isUrgent = true; // the next lead at this epoch waits for the result
+            schedule(saves);
         } else {
             // A hand-over that waits for a long action could take hours, so its saves keep to the rate.
             saves.isUrgent = (saves.ownership.isClosed() || grant.isFinishing())

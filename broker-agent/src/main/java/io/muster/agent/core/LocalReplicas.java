@@ -124,7 +124,6 @@ final class LocalReplicas {
 
     /** Follows one batch. */
     void follow(Applied applied, Standing now, long nowNs) {
-        steps.makeRoom(nowNs);
         followedOffset = applied.after().nextOffset();
         List<Assignment> changes = assignments.changes(applied);
         if (inventory.follow(applied.after())) {

@@ -5,16 +5,26 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import io.muster.agent.NotOwnerException;
 import io.muster.agent.Ownership;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
+import io.muster.log.v1.CheckpointsRecord;
+import io.muster.log.v1.Excerpt;
 import io.muster.log.v1.OwnershipMode;
+import io.muster.log.v1.Record;
+import io.muster.log.v1.StateKind;
+import io.muster.metadata.image.Applied;
+import io.muster.metadata.image.Checkpoint;
+import io.muster.metadata.image.ExcerptLoader;
 import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.excerpt.ExcerptTracker;
 import io.muster.rpc.v1.CheckpointResults;
 import io.muster.rpc.v1.CheckpointSave;
 import io.muster.rpc.v1.SessionDown;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -184,12 +194,54 @@ class AgentCheckpointTest {
         rig.renewAfterReconnect();
         rig.passWithLease(1000);
         assertThat(rig.calls).isEmpty();
+        assertThat(lastSent().getUrgent()).isTrue();
 
         storeLast();
 
         assertThat(rig.callKinds()).containsExactly(CallbackKind.LEAD);
         assertThat(rig.owned().epoch()).isEqualTo(old.epoch());
         assertThat(rig.owned().checkpoint()).contains("in flight".getBytes(UTF_8));
+    }
+
+    @Test
+    void aLeadFromTheBacklogReadsItsCheckpointAlthoughTheNextExcerptRevokesIt() {
+        int partitions = 10_100;
+        rig.hasPrepare = false;
+        rig.active();
+        rig.log.create("orders", StateKind.STATE_NONE, partitions, PartitionState.NONE, ME);
+        CheckpointsRecord.Builder rows = CheckpointsRecord.newBuilder();
+        for (int p = 0; p < partitions; p++) {
+            new Checkpoint(ByteString.copyFromUtf8("41"), 0, 0, 1)
+                    .appendTo(rows, rig.log.at("orders", p).slot());
+        }
+        rig.log.append(Record.newBuilder().setCheckpoints(rows).build());
+        ExcerptTracker tracker = new ExcerptTracker(rig.log::image);
+        ExcerptTracker.Reader feed = tracker.read(ME, 0);
+        rig.apply(nextExcerpt(feed));
+
+        tracker.applied(rig.log.change("orders", edit -> edit.leader(ME)));
+        rig.core.applied(nextExcerpt(feed), rig.nowNs);
+        tracker.applied(rig.log.change(
+                "orders", edit -> edit.leader(PartitionState.NONE).releasing(ME)));
+        rig.core.applied(nextExcerpt(feed), rig.nowNs);
+
+        assertThat(rig.calls.stream()
+                        .filter(call -> call.kind() == CallbackKind.LEAD)
+                        .map(call -> Objects.requireNonNull(call.ownership())
+                                .checkpoint()
+                                .isPresent())
+                        .distinct())
+                .containsExactly(true);
+    }
+
+    private Applied nextExcerpt(ExcerptTracker.Reader feed) {
+        Excerpt first = feed.next();
+        ExcerptLoader loader = new ExcerptLoader(rig.core.image(), first);
+        loader.add(first);
+        while (feed.hasNext()) {
+            loader.add(feed.next());
+        }
+        return loader.finish();
     }
 
     @Test
