@@ -1,6 +1,7 @@
 package io.muster.node.http;
 
 import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.muster.client.follow.RouteBoard;
 import io.muster.client.follow.RoutesJson;
 import io.muster.logging.SafeLogger;
 import io.muster.routes.RouteSource;
@@ -139,7 +140,8 @@ final class RoutesHandler implements AutoCloseable {
     }
 
     private void publish(RoutesChange change) {
-        long offset = change.routes().offset();
+        // A cached page keeps its offset while checkpoints are saved, and its reader must not seem to be behind.
+        long offset = RouteBoard.changeOffsetOf(change.routes());
         boolean isFirst = changesFrom < 0;
         if (isFirst || changed.size() > CHANGED_MAX) {
             changed.clear();

@@ -8,7 +8,10 @@ import io.muster.client.follow.RouteBoard;
 import io.muster.client.follow.RoutesJson;
 import io.muster.log.v1.Batch;
 import io.muster.log.v1.BrokerState;
+import io.muster.log.v1.Cause;
+import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.StateKind;
+import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -104,6 +107,27 @@ class RoutesHandlerTest {
         assertThat(waits).isNotDone();
         board.applied(List.of(log.change("orders", edit -> edit.leader(-1))));
         assertThat(waits.join().body()).startsWith("{\"offset\":7").contains("\"leader\":null");
+    }
+
+    @Test
+    void aClientWaitsWithTheOffsetOfAPageThatSavedCheckpointsHaveOvertaken() {
+        board.replaced(log.image());
+        assertThat(get(200, "")).startsWith("{\"offset\":5,");
+        Batch saves = Batch.newBuilder()
+                .setBaseOffset(5)
+                .setControllerEpoch(1)
+                .setCause(Cause.newBuilder().setKind(CauseKind.CHECKPOINT))
+                .build();
+        Applied saved = log.image().apply(saves);
+        log.goBackTo(saved.after());
+        board.applied(List.of(saved));
+
+        var waits = ask("?after=5");
+        get(200, "?after=4"); // the watch has begun
+        get(200, "");
+        board.applied(List.of(log.change("orders", edit -> edit.leader(-1))));
+
+        assertThat(waits.join().body()).startsWith("{\"offset\":7,");
     }
 
     @Test
