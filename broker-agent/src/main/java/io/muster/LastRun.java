@@ -23,7 +23,7 @@ final class LastRun {
         this.clock = clock;
     }
 
-    /** The rest of the pause after the last run: between zero and the whole pause. */
+    /** The rest of the pause after the last run: between zero and the whole pause. Replaces a time in the future with the present. */
     Duration rest(Ownership ownership, Duration pause) {
         byte[] stored = ownership.checkpoint().orElse(null);
         if (stored == null) {
@@ -32,6 +32,7 @@ final class LastRun {
         try {
             Duration passed = Duration.between(Instant.parse(new String(stored, UTF_8)), clock.instant());
             if (passed.isNegative()) {
+                save(ownership); // otherwise every new owner would wait a whole pause again
                 return pause;
             }
             return passed.compareTo(pause) < 0 ? pause.minus(passed) : Duration.ZERO;

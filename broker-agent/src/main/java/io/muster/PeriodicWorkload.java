@@ -10,16 +10,18 @@ import io.muster.logging.SafeLogger;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** See {@link Workloads#periodic} and {@link Workloads#periodicWithCheckpoint}. Thread-safe. */
 final class PeriodicWorkload implements Workload {
     private static final SafeLogger LOG = SafeLogger.of(PeriodicWorkload.class);
+    /** How soon a job with a checkpoint retries a run that its guard has rejected. */
+    private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final ScheduledExecutorService scheduler;
     private final long pauseNs;
@@ -28,8 +30,8 @@ final class PeriodicWorkload implements Workload {
     private final @Nullable LastRun lastRun;
 
     private final Map<Partition, Schedule> schedules = new ConcurrentHashMap<>();
-    /** A run can outlast its ownership, and the next one may be on this broker too. */
-    private final Set<Partition> running = ConcurrentHashMap.newKeySet();
+    /** The newest ownership of each partition with a run in progress. A run can outlast its own, and the next one may be on this broker too. */
+    private final Map<Partition, Ownership> running = new ConcurrentHashMap<>();
 
     private record Schedule(Ownership ownership, Future<?> runs) {}
 
@@ -46,10 +48,12 @@ final class PeriodicWorkload implements Workload {
 
     @Override
     public void lead(Ownership ownership) {
+        running.replace(ownership.partition(), ownership);
         long delayNs = lastRun == null
                 ? 0
                 : lastRun.rest(ownership, Duration.ofNanos(pauseNs)).toNanos();
-        schedules.put(ownership.partition(), schedule(ownership, delayNs));
+        // Atomic, because the first run may reschedule at once.
+        schedules.compute(ownership.partition(), (partition, earlier) -> schedule(ownership, delayNs));
     }
 
     private Schedule schedule(Ownership ownership, long delayNs) {
@@ -61,11 +65,13 @@ final class PeriodicWorkload implements Workload {
     private void run(Ownership ownership) {
         // A hand-over would wait for a run that begins just before the revoke, or during beforeRelease.
         boolean isRevoked = ownership instanceof OwnershipHandle handle && !handle.admitsJob();
-        if (isRevoked || !running.add(ownership.partition())) {
+        if (isRevoked || running.putIfAbsent(ownership.partition(), ownership) != null) {
             return;
         }
+        AtomicBoolean hasStarted = new AtomicBoolean();
         try {
             ownership.guard(() -> {
+                hasStarted.set(true);
                 job.run(ownership);
                 if (lastRun != null) {
                     lastRun.save(ownerAfterRun(ownership));
@@ -74,7 +80,9 @@ final class PeriodicWorkload implements Workload {
             });
             report(ownership, null);
         } catch (Throwable e) { // an Error too: the scheduler would silently end the schedule
-            if (!(e instanceof NotOwnerException) || ownership.isValid()) {
+            if (lastRun != null && !hasStarted.get()) {
+                reschedule(ownership, Math.min(pauseNs, RETRY_NS)); // a suspension must not cost a whole pause
+            } else if (!(e instanceof NotOwnerException) || ownership.isValid()) {
                 Throwable failure = ApplicationFailure.of(e);
                 LOG.warn(
                         "The periodic job of {} failed; it runs again after its pause", ownership.partition(), failure);
@@ -87,14 +95,22 @@ final class PeriodicWorkload implements Workload {
 
     /** If a hand-over was cancelled during the run, this broker has a new ownership. That one saves, and its pause starts now. */
     private Ownership ownerAfterRun(Ownership ran) {
-        Schedule current = schedules.computeIfPresent(ran.partition(), (partition, schedule) -> {
-            if (schedule.ownership() == ran || scheduler.isShutdown()) {
+        Ownership newest = running.getOrDefault(ran.partition(), ran);
+        if (newest != ran) {
+            reschedule(newest, pauseNs);
+        }
+        return newest;
+    }
+
+    /** Does nothing if the ownership was released. */
+    private void reschedule(Ownership ownership, long delayNs) {
+        schedules.compute(ownership.partition(), (partition, schedule) -> {
+            if (schedule == null || schedule.ownership() != ownership || scheduler.isShutdown()) {
                 return schedule;
             }
             schedule.runs().cancel(false);
-            return schedule(schedule.ownership(), pauseNs);
+            return schedule(ownership, delayNs);
         });
-        return current == null ? ran : current.ownership();
     }
 
     private static void report(Ownership ownership, @Nullable String failure) {

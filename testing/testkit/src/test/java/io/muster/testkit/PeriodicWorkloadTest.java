@@ -112,6 +112,52 @@ class PeriodicWorkloadTest {
     }
 
     @Test
+    void aFutureTimeIsReplacedSoThatLaterOwnersDoNotWaitAgain() throws Exception {
+        hourly(owner -> runs.add(1)).lead(ownership.withCheckpoint("2999-01-01T00:00:00Z".getBytes(UTF_8)));
+
+        assertThat(Instant.parse(new String(ownership.checkpoint().orElseThrow(), UTF_8)))
+                .isBeforeOrEqualTo(Instant.now());
+        assertThat(runs).isEmpty();
+    }
+
+    @Test
+    void aRunThatIsDueDuringASuspensionFollowsIt() throws Exception {
+        ownership.suspend();
+        hourly(owner -> runs.add(1)).lead(ownership);
+        scheduler.submit(() -> {}).get();
+        assertThat(runs).isEmpty();
+        assertThat(minutesToNextRun()).isZero();
+
+        ownership.resume();
+
+        assertThat(runs.take()).isEqualTo(1);
+        scheduler.submit(() -> {}).get();
+        assertThat(minutesToNextRun()).isEqualTo(60);
+    }
+
+    @Test
+    void aRunThatOutlastsTwoOwnershipsIsSavedByTheSecond() throws Exception {
+        Semaphore mayEnd = new Semaphore(0);
+        Workload workload = hourly(owner -> {
+            runs.add(1);
+            mayEnd.acquire();
+        });
+        FakeOwnership next = FakeOwnership.of("report", 0, 8);
+        workload.lead(ownership);
+        runs.take();
+        ownership.end();
+        workload.release(ownership, Duration.ZERO);
+        workload.lead(next);
+        next.handOver();
+        workload.release(next, Duration.ZERO);
+
+        mayEnd.release();
+        scheduler.submit(() -> {}).get();
+
+        assertThat(next.checkpoint()).isPresent();
+    }
+
+    @Test
     void neitherAFailedRunNorTheOtherFormSaves() throws Exception {
         hourly(owner -> {
                     runs.add(1);
