@@ -7,6 +7,7 @@ import io.muster.log.v1.SnapshotHeader;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Converts batches and snapshots for a reader of an older format level. The result has the same offsets, brokers, resources, leaders and ready
@@ -17,14 +18,17 @@ public final class DownConverter {
     public static final int OLDEST_LEVEL = 2;
 
     /** Changes nothing. */
-    public static final DownConverter NONE = new DownConverter(LogCodec.NEWEST_LEVEL);
+    public static final DownConverter NONE = new DownConverter(LogCodec.NEWEST_LEVEL, false);
 
     private final int level;
     /** Newest first. */
     private final List<DownStep> steps;
 
-    private DownConverter(int level) {
+    private final boolean omitsCheckpoints;
+
+    private DownConverter(int level, boolean omitsCheckpoints) {
         this.level = level;
+        this.omitsCheckpoints = omitsCheckpoints;
         this.steps = IntStream.iterate(LogCodec.NEWEST_LEVEL, from -> from > level, from -> from - 1)
                 .mapToObj(DownStep::from)
                 .toList();
@@ -32,7 +36,12 @@ public final class DownConverter {
 
     /** @param readerLevel the newest level that the reader knows: {@link #OLDEST_LEVEL} or higher, also above this version's */
     public static DownConverter to(int readerLevel) {
-        return readerLevel >= LogCodec.NEWEST_LEVEL ? NONE : new DownConverter(readerLevel);
+        return readerLevel >= LogCodec.NEWEST_LEVEL ? NONE : new DownConverter(readerLevel, false);
+    }
+
+    /** Also omits checkpoints, which do not affect routes. */
+    public DownConverter withoutCheckpoints() {
+        return new DownConverter(level, true);
     }
 
     /** The format level of the results. */
@@ -45,7 +54,7 @@ public final class DownConverter {
      * reject a decrease, and may have received the real level from a voter of an earlier release.
      */
     public Batch convert(Batch batch) {
-        if (steps.isEmpty()) {
+        if (steps.isEmpty() && batch.getRecordsList().stream().noneMatch(this::omits)) {
             return batch;
         }
         Batch.Builder converted = batch.toBuilder().clearRecords();
@@ -53,11 +62,15 @@ public final class DownConverter {
         for (Record record : batch.getRecordsList()) {
             Record.Builder edited = record.toBuilder();
             steps.forEach(step -> step.record(edited));
-            if (edited.getFactCase() != Record.FactCase.FACT_NOT_SET) {
+            if (!omits(record) && edited.getFactCase() != Record.FactCase.FACT_NOT_SET) {
                 converted.addRecords(edited);
             }
         }
         return converted.build();
+    }
+
+    private boolean omits(Record record) {
+        return omitsCheckpoints && record.hasCheckpoints();
     }
 
     /** Also lowers the header's level, because readers reject a snapshot above their own. */
@@ -70,8 +83,11 @@ public final class DownConverter {
         return edited.build();
     }
 
-    /** Empty if the reader does not know this type of chunk. */
+    /** Empty if the reader does not get this type of chunk. */
     public Optional<SnapshotChunk> convert(SnapshotChunk chunk) {
+        if (omitsCheckpoints && chunk.hasCheckpoints()) {
+            return Optional.empty();
+        }
         if (steps.isEmpty()) {
             return Optional.of(chunk);
         }
@@ -80,5 +96,15 @@ public final class DownConverter {
         return edited.getContentCase() == SnapshotChunk.ContentCase.CONTENT_NOT_SET
                 ? Optional.empty()
                 : Optional.of(edited.build());
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof DownConverter that && level == that.level && omitsCheckpoints == that.omitsCheckpoints;
+    }
+
+    @Override
+    public int hashCode() {
+        return 2 * level + (omitsCheckpoints ? 1 : 0);
     }
 }

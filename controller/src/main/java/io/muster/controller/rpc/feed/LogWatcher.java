@@ -82,7 +82,7 @@ final class LogWatcher extends Watcher {
     }
 
     boolean accepts(SnapshotCache.Entry entry) {
-        return entry.level == converter.level() && entry.nextOffset >= minSnapshotOffset;
+        return entry.converter.equals(converter) && entry.nextOffset >= minSnapshotOffset;
     }
 
     /** Here is the snapshot that was asked for. */

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 
 /**
  * Caches serialized snapshots for watchers. Watchers share a snapshot while the ring still has the batches after it, so a slow reader
- * blocks no thread. At most {@link #MAX_ENTRIES} are cached per format level; evicting the oldest closes the watches that still read it.
+ * blocks no thread. At most {@link #MAX_ENTRIES} are cached per format; evicting the oldest closes the watches that still read it.
  * Confined to the feed's thread, except for serialization.
  */
 final class SnapshotCache {
@@ -40,13 +40,13 @@ final class SnapshotCache {
 
     /** A chunked snapshot and its readers. */
     static final class Entry {
-        final int level;
+        final DownConverter converter;
         final long nextOffset;
         final List<ByteString> chunks;
         private final Set<LogWatcher> readers = new LinkedHashSet<>();
 
-        private Entry(int level, long nextOffset, List<ByteString> chunks) {
-            this.level = level;
+        private Entry(DownConverter converter, long nextOffset, List<ByteString> chunks) {
+            this.converter = converter;
             this.nextOffset = nextOffset;
             this.chunks = chunks;
         }
@@ -64,7 +64,7 @@ final class SnapshotCache {
 
     /** Delivers a snapshot to {@code watcher}, immediately if a usable one is cached. */
     void request(LogWatcher watcher) {
-        Entry newest = entriesOf(watcher.converter.level()).peekLast();
+        Entry newest = entriesOf(watcher.converter).peekLast();
         if (newest != null && watcher.accepts(newest) && ring.reaches(newest.nextOffset)) {
             newest.readers.add(watcher);
             watcher.onSnapshot(newest);
@@ -74,8 +74,10 @@ final class SnapshotCache {
         serializeNext();
     }
 
-    private Deque<Entry> entriesOf(int level) {
-        return entries.stream().filter(entry -> entry.level == level).collect(Collectors.toCollection(ArrayDeque::new));
+    private Deque<Entry> entriesOf(DownConverter converter) {
+        return entries.stream()
+                .filter(entry -> entry.converter.equals(converter))
+                .collect(Collectors.toCollection(ArrayDeque::new));
     }
 
     /** Serializes one snapshot at a time, for the watcher that has waited longest. */
@@ -91,7 +93,7 @@ final class SnapshotCache {
                     MetadataImage image = ring.image();
                     List<ByteString> chunks = new ArrayList<>();
                     SnapshotStream.write(image, converter, chunks::add, CHUNK_BYTES);
-                    Entry entry = new Entry(converter.level(), image.nextOffset(), List.copyOf(chunks));
+                    Entry entry = new Entry(converter, image.nextOffset(), List.copyOf(chunks));
                     feed.execute(() -> deliver(entry));
                 } catch (RuntimeException | OutOfMemoryError e) {
                     LOG.warn("Could not create a snapshot for the feed", e);
@@ -112,9 +114,9 @@ final class SnapshotCache {
         if (watchers.isEmpty()) {
             return;
         }
-        Deque<Entry> sameLevel = entriesOf(entry.level);
-        if (sameLevel.size() >= MAX_ENTRIES) {
-            Entry oldest = sameLevel.getFirst();
+        Deque<Entry> sameFormat = entriesOf(entry.converter);
+        if (sameFormat.size() >= MAX_ENTRIES) {
+            Entry oldest = sameFormat.getFirst();
             entries.remove(oldest);
             for (LogWatcher reader : List.copyOf(oldest.readers)) {
                 reader.end(new MusterException(

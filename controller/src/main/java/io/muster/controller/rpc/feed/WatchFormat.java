@@ -33,6 +33,6 @@ record WatchFormat(DownConverter converter, boolean isBackup) {
                     ErrorCode.INVALID_ARGUMENT,
                     "max_format_level is " + level + "; it must be " + DownConverter.OLDEST_LEVEL + " or more.");
         }
-        return new WatchFormat(DownConverter.to(level), false);
+        return new WatchFormat(DownConverter.to(level).withoutCheckpoints(), false);
     }
 }

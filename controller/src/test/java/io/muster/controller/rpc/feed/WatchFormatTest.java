@@ -3,12 +3,17 @@ package io.muster.controller.rpc.feed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.muster.controller.decide.checkpoint.SaveCheckpoints;
 import io.muster.controller.decide.resource.CreateResource;
 import io.muster.controller.rpc.LocalVoter;
+import io.muster.log.v1.Batch;
+import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.FailurePolicy;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.resource.Resource;
 import io.muster.metadata.record.LogCodec;
 import io.muster.metadata.snapshot.SnapshotStream;
+import io.muster.rpc.v1.CheckpointSave;
 import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.FeedServiceGrpc;
 import io.muster.rpc.v1.WatchReply;
@@ -61,6 +66,45 @@ class WatchFormatTest {
                 assertThat(image.resource("orders")).isPresent();
             }
         }
+    }
+
+    @Test
+    void onlyABackupGetsCheckpointsInItsSnapshot() throws IOException {
+        try (LocalVoter voter = withCheckpoint(start(NO_BATCH))) {
+            Iterator<WatchReply> routes = watch(voter, named("routes").setMaxFormatLevel(LogCodec.NEWEST_LEVEL));
+            Iterator<WatchReply> backup = watch(voter, named("backup").setBackup(true));
+
+            assertThat(snapshot(routes).checkpoints().count()).isZero();
+            assertThat(snapshot(backup).checkpoints().count()).isOne();
+        }
+    }
+
+    @Test
+    void savedCheckpointsReachAWatcherAsAnEmptyBatch() throws IOException {
+        try (LocalVoter voter = withCheckpoint(start(EVERY_BATCH))) {
+            assertThat(watch(voter, named("routes").setMaxFormatLevel(LogCodec.NEWEST_LEVEL))
+                            .next()
+                            .getBatches()
+                            .getBatchesList())
+                    .filteredOn(batch -> batch.getCause().getKind() == CauseKind.CHECKPOINT)
+                    .extracting(Batch::getRecordsCount)
+                    .containsExactly(0);
+        }
+    }
+
+    private static LocalVoter withCheckpoint(LocalVoter voter) {
+        voter.on(() -> {
+            MetadataImage image = voter.rig.log.image();
+            Resource orders = image.resource("orders").orElseThrow();
+            CheckpointSave save = CheckpointSave.newBuilder()
+                    .setSequence(1)
+                    .setResourceId(orders.id())
+                    .setLeaderEpoch(image.partitionAt(orders.slotOf(0)).leaderEpoch())
+                    .build();
+            return voter.rig.ask(new SaveCheckpoints(List.of(
+                    new SaveCheckpoints.Report(1, voter.rig.brokerState(1).epoch(), List.of(save)))));
+        });
+        return voter;
     }
 
     @Test
