@@ -2,7 +2,7 @@ package io.muster.testkit.sim.run;
 
 import static io.muster.testkit.sim.run.GroundTruth.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.muster.config.BrokerKeys;
 import io.muster.config.Settings;
@@ -14,6 +14,7 @@ import io.muster.testkit.sim.node.PlantedBugs;
 import io.muster.testkit.sim.node.SimCluster;
 import io.muster.testkit.sim.run.HarmTrial.Event;
 import io.muster.testkit.sim.work.SimFeature;
+import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.UnaryOperator;
@@ -23,9 +24,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The oracle of invariant 26 accepts today's rules, and rejects each rule of 0.2.0 that they replace. */
 class HarmSimulationTest {
-    private static final int SUBJECT = 4;
+    private static final List<Integer> BROKERS = List.of(4, 5, 6, 7);
 
-    private static SimCluster trial(PlantedBugs bugs, Event event) {
+    private static SimCluster trial(PlantedBugs bugs, int subject, Event event) {
         // Seed 11 has the default timeouts.
         SimCluster cluster = new SimCluster(
                 new ClusterShape(11, 3, 4, false, 500, 300_000), Set.of(SimFeature.SLOW_CALLS), bugs, null, null);
@@ -33,14 +34,17 @@ class HarmSimulationTest {
         Operator operator = new Operator(cluster, new SplittableRandom(1));
         operator.resources().create(new SimSetup.Work("work", 80, 2, StateKind.STATE_NONE, OwnershipMode.LEASED));
         cluster.runFor(10 * SECOND);
-        new HarmTrial(cluster, operator, new SplittableRandom(1)).run(SUBJECT, event);
+        new HarmTrial(cluster, operator, new SplittableRandom(1)).run(subject, event);
         return cluster;
     }
 
+    /** The harm needs a broker with slow work, which depends on the placement. */
     private static void assertHarm(PlantedBugs bugs, Event event, String harm) {
-        assertThatThrownBy(() -> trial(bugs, event))
-                .isInstanceOf(InvariantBroken.class)
-                .hasMessageContainingAll("26", harm);
+        assertThat(BROKERS.stream()
+                        .map(subject -> catchThrowableOfType(InvariantBroken.class, () -> trial(bugs, subject, event)))
+                        .anyMatch(broken -> broken != null && broken.number() == 26 && broken.getMessage().contains(harm)))
+                .as("the oracle reports: %s", harm)
+                .isTrue();
     }
 
     private static PlantedBugs withSettings(UnaryOperator<Settings> change) {
@@ -55,7 +59,7 @@ class HarmSimulationTest {
     @ParameterizedTest
     @EnumSource
     void slowWorkIsNotHarmed(Event event) {
-        assertThat(trial(PlantedBugs.NONE, event).invariants().checks().get(26)).isGreaterThan(100);
+        assertThat(trial(PlantedBugs.NONE, BROKERS.get(0), event).invariants().checks().get(26)).isGreaterThan(100);
     }
 
     @Test
