@@ -13,11 +13,12 @@ import org.junit.jupiter.api.Test;
 
 /** The manual promises exactly what the healing oracle enforces. */
 class NeedsOperatorTest {
-    private static final Path PAGE = Path.of("../..", "docs", "needs-an-operator.md");
+    private static final Path STATES = Path.of("../..", "docs", "needs-an-operator.md");
+    private static final Path BOUNDS = Path.of("../..", "docs", "simulator.md");
 
     @Test
     void theTableListsTheStatesThatTheOracleAllows() throws IOException {
-        List<List<String>> rows = table("state");
+        List<List<String>> rows = table(STATES, "state");
         assertThat(rows.stream().map(row -> row.get(0)))
                 .containsExactlyElementsOf(Stream.of(NeedsOperator.values())
                         .map(NeedsOperatorTest::label)
@@ -27,7 +28,7 @@ class NeedsOperatorTest {
 
     @Test
     void theBoundsAreThoseOfTheOracle() throws IOException {
-        assertThat(table("incident").stream().map(row -> List.of(row.get(0), row.get(2), row.get(3), row.get(4))))
+        assertThat(table(BOUNDS, "incident").stream().map(row -> List.of(row.get(0), row.get(2), row.get(3), row.get(4))))
                 .containsExactlyElementsOf(Stream.of(Incident.values())
                         .map(each -> List.of(
                                 label(each),
@@ -36,15 +37,15 @@ class NeedsOperatorTest {
                                 (each.hungCall() == CallbackKind.PREPARE ? "T + " : "") + HealingOracle.REPAIR_SECONDS
                                         + " s"))
                         .toList());
-        assertThat(Files.readString(PAGE))
+        assertThat(Files.readString(BOUNDS))
                 .contains(
                         "at most " + HealingCost.CHANGES + " times, plus " + HealingCost.CHANGES_PER_MINUTE
                                 + " times a minute",
                         "At most " + HealingCost.COPIES_PER_REPLICA + " copies");
     }
 
-    private static List<List<String>> table(String firstHeading) throws IOException {
-        return Files.readAllLines(PAGE).stream()
+    private static List<List<String>> table(Path page, String firstHeading) throws IOException {
+        return Files.readAllLines(page).stream()
                 .dropWhile(line -> !line.startsWith("| " + firstHeading + " |"))
                 .skip(2)
                 .takeWhile(line -> line.startsWith("|"))
