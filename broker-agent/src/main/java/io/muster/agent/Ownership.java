@@ -7,8 +7,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The right to act as leader of one partition at one leader epoch, while the broker's lease is valid. Thread-safe. {@link #awaitValid}
- * blocks, and so may the guard or hold that follows a long action; see {@link #guard}.
+ * The right to act as the leader of one partition. {@link Workload#lead} receives it. Run each action that only the owner may take in
+ * {@link #guard}, and pass {@link #epoch()} to storage that can reject an older one:
+ *
+ * <pre>{@code
+ * try {
+ *     ownership.guard(() -> store.write(order, ownership.epoch()));
+ * } catch (NotOwnerException e) {
+ *     // Nothing was written. Send the order to the partition's next leader.
+ * }
+ * }</pre>
+ *
+ * <p>An ownership has one leader epoch, and is valid only while the broker's lease is. Thread-safe. {@link #awaitValid} blocks, and so may the
+ * guard or hold that follows a long action; see {@link #guard}.
  *
  * <p>Leases guarantee that no two brokers have a valid ownership of one partition at the same time, if the rates of their clocks differ by no
  * more than the drift margin. But a thread that is paused between the check and its effect can still act late. Where that matters, let the

@@ -14,7 +14,7 @@ public interface Preparation {
 
     /**
      * Reports progress, in any unit. {@code muster partitions describe} and a drain show it. Frequent calls are cheap: the numbers are only
-     * stored, and sent about once a second.
+     * stored, and sent about once a second. Progress restarts the prepare timeout, so a copy that advances is not abandoned.
      *
      * @throws IllegalArgumentException unless {@code 0 <= done <= total}
      */

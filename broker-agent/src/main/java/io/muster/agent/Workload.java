@@ -6,7 +6,27 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The application's callbacks. Muster calls these methods when this broker gains or loses a replica of a partition, or its leadership.
+ * The application's callbacks. Most applications implement two: {@link #lead} starts the work of a partition on this broker, and {@link #release}
+ * stops it before another broker leads.
+ *
+ * <pre>{@code
+ * final class Orders implements Workload {
+ *     private final Map<Partition, Worker> workers = new ConcurrentHashMap<>();
+ *
+ *     public void lead(Ownership ownership) {
+ *         workers.put(ownership.partition(), Worker.start(ownership));   // each of its writes runs in ownership.guard
+ *     }
+ *
+ *     public void release(Ownership ownership, Duration timeLeft) {
+ *         workers.remove(ownership.partition()).stop();
+ *     }
+ * }
+ * }</pre>
+ *
+ * <p>Pass it to {@link io.muster.Muster.Builder#join}. To load data before leading, also implement {@link #prepare} and {@link #drop}. For a
+ * recurring job, use {@link io.muster.Workloads#periodic} instead.
+ *
+ * <h2>Order, threads and failures</h2>
  *
  * <p>Calls for one partition never overlap and come in this order: {@link #prepare}, then any number of ({@link #lead}, {@link #release}), then
  * {@link #drop}. In a planned hand-over, {@link #beforeRelease} precedes {@code release}. If a resource is deleted and created again, the new partition's first call on a broker follows the old one's last. Calls for

@@ -14,7 +14,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 
 /**
- * The desired configuration of a resource. Immutable.
+ * The desired configuration of a resource: a named set of partitions that the brokers share. Most applications need only {@link #of}, and pass
+ * the result to {@code Muster.Builder.resource} or {@link MusterAdmin#ensureResource}.
+ *
+ * <pre>{@code
+ * ResourceSpec orders = ResourceSpec.of(12, 2);              // 12 partitions, each with a leader and a standby
+ * ResourceSpec report = ResourceSpec.of(1, 1);               // a singleton
+ * ResourceSpec log = ResourceSpec.of(12, 3).replicated(2);   // data on local disks; a write needs two ready replicas
+ * }</pre>
+ *
+ * <p>Immutable: each option returns a new spec. The state kind and the ownership mode cannot change once the resource exists.
  *
  * @param partitions the partition count, 1 to 1,000,000
  * @param replicas replicas of each partition, of which one leads and the others are on standby; 1 to 31, and not more than there are brokers

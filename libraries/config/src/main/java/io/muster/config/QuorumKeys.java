@@ -21,9 +21,10 @@ public final class QuorumKeys {
             "controller.quorum.bootstrap.servers",
             KeyTypes.endpoints(),
             Role.ALL,
-            "The gRPC addresses (`listener`) of the voters. Required on a broker that is not a voter, which uses them "
-                    + "to find the controller; a subset of the voters is enough. A voter in a quorum of two or more must list "
-                    + "all voters: it queries them for the leader and for its own admission.");
+            "The gRPC addresses (`listener`) of the voters. With a cluster name, they are derived from the voter list. "
+                    + "Otherwise a broker that is not a voter requires them, to find the controller. List all voters: a starting "
+                    + "broker knows no other addresses, and a voter in a quorum of two or more queries them for the leader and "
+                    + "for its own admission.");
 
     public static final ConfigKey<HostPort> QUORUM_LISTENER = derived(
             "quorum.listener",
@@ -51,7 +52,7 @@ public final class QuorumKeys {
             KeyTypes.millis(0, 30L * 24 * 3_600_000),
             "0",
             Role.VOTERS,
-            "Applies to a standby: a node with the `controller` role that is waiting to become a voter. It replaces a "
+            "Applies to a spare: a node with the `controller` role that is waiting to become a voter. It replaces a "
                     + "voter that has not responded for this long. `0` disables replacement.");
 
     public static final ConfigKey<Long> ELECTION_TIMEOUT_MS = withDefault(
