@@ -26,7 +26,14 @@ class DocBlocksTest {
 
     /** The text of the pages whose blocks need a test. */
     static String pages() throws IOException {
-        return Files.readString(ROOT.resolve("README.md")) + Files.readString(ROOT.resolve("docs/embedding.md"));
+        StringBuilder pages = new StringBuilder(
+                Files.readString(ROOT.resolve("README.md")) + Files.readString(ROOT.resolve("docs/embedding.md")));
+        try (Stream<Path> guides = Files.list(ROOT.resolve("docs/guides"))) {
+            for (Path guide : guides.toList()) {
+                pages.append(Files.readString(guide));
+            }
+        }
+        return pages.toString();
     }
 
     @Test
@@ -43,7 +50,7 @@ class DocBlocksTest {
         }
         assertThat(unclaimed(pages(), tests.toString()))
                 .as(
-                        "Blocks of README.md or docs/embedding.md without a test. Give each a unique name after its language,"
+                        "Blocks of README.md, docs/embedding.md or a guide without a test. Give each a unique name after its language,"
                                 + " and run it as ReadmeExampleTest does")
                 .isEmpty();
     }

@@ -41,6 +41,9 @@ final class Cluster implements AutoCloseable {
 
     static final String VOLUME = "node";
 
+    /** The keys that differ from their defaults. {@link GuidesTest} compares the guides with them. */
+    static final Map<String, String> SETTINGS = Map.of("broker.load.interval.ms", "1000");
+
     private final Path dir;
     private final int voters;
     private final PortBlock ports = PortBlock.claim(new Random());
@@ -79,9 +82,9 @@ final class Cluster implements AutoCloseable {
                             "log.dir",
                             dir.resolve(volumes.getOrDefault(id, VOLUME) + "-" + id)
                                     .toString())
-                    .set("broker.load.interval.ms", "1000")
                     .shutdownHook(false)
                     .onFailure(exit -> failures.add("node " + id + " failed: " + exit.reason()));
+            SETTINGS.forEach(builder::set);
             if (id > voters) {
                 builder.set("listener", address(id));
             }

@@ -1,0 +1,187 @@
+package io.muster.it.matrix;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.muster.config.ConfigKey;
+import io.muster.config.ConfigKeys;
+import io.muster.node.config.NodeConfig;
+import io.muster.node.config.NodeConfigReader;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.StringReader;
+import java.lang.reflect.Field;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.Set;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The programs of docs/guides compile, and their settings are those that the matrix runs. */
+class GuidesTest {
+    /** Names, addresses and files, which differ between any two clusters. */
+    private static final Set<String> SITE_KEYS = Set.of(
+            "cluster.name",
+            "controller.quorum.voters",
+            "node.id",
+            "log.dir",
+            "http.listener",
+            "broker.endpoints",
+            "broker.rack",
+            "security.mode",
+            "security.key.file",
+            "security.certificate.file",
+            "security.ca.file");
+
+    /** The matrix shortens it, so that a hot partition shows soon. */
+    private static final String LOAD_INTERVAL = "broker.load.interval.ms";
+
+    /** The reader's own classes, which follow the program in its file. */
+    private static final String INVOICES = """
+            final class Invoices {
+                static void send(int partition, long epoch) throws Exception {}
+            }
+            """;
+
+    private static final String ORDER_STORE = """
+            final class OrderStore {
+                static void claim(Ownership ownership) throws Exception {}
+                static void add(Ownership ownership, String order) throws Exception {}
+            }
+            """;
+
+    private static final String EVENTS_AND_INDEX = """
+            interface Events {
+                static List<String> poll(int stream, long cursor, Duration timeout) throws Exception { return List.of(); }
+            }
+            interface Index {
+                static void write(List<String> batch, long epoch) throws Exception {}
+            }
+            """;
+
+    private static final String LOGS = """
+            interface Log {
+                void follow(ReplicaView view);
+                void rejectEpochsBelow(long epoch);
+                long append(long epoch, byte[] message) throws IOException;
+                long highWatermark();
+                long lastEpoch();
+                long end();
+            }
+            final class Logs {
+                Logs(Path dir) {}
+                native void open(Partition partition) throws IOException;
+                native Log get(Partition partition);
+                native void delete(Partition partition) throws IOException;
+                native java.util.List<Partition> onDisk() throws IOException;
+                native void serve(LogBroker broker) throws IOException;
+            }
+            """;
+
+    /** {@code DocBlocksTest} looks for these fences. */
+    enum Guide {
+        JOB_RUNNER("long-job", "Billing", INVOICES, "```java job-runner\n", "```properties job-runner-settings\n"),
+        ROUTED_SERVICE(
+                "event-loops",
+                "OrderService",
+                ORDER_STORE,
+                "```java routed-service\n",
+                "```properties routed-service-settings\n"),
+        CONSUMER(
+                "checkpointed-consumer",
+                "Indexer",
+                EVENTS_AND_INDEX,
+                "```java consumer\n",
+                "```properties consumer-settings\n"),
+        REPLICATED_STORE(
+                "replicated-log",
+                "LogBroker",
+                LOGS,
+                "```java replicated-store\n",
+                "```properties replicated-store-settings\n");
+
+        final String row;
+        final String mainClass;
+        final String ownClasses;
+        final String programFence;
+        final String settingsFence;
+
+        Guide(String row, String mainClass, String ownClasses, String programFence, String settingsFence) {
+            this.row = row;
+            this.mainClass = mainClass;
+            this.ownClasses = ownClasses;
+            this.programFence = programFence;
+            this.settingsFence = settingsFence;
+        }
+
+        /** A page has the name of its program's block. */
+        String block(String fence) throws IOException {
+            String name = programFence.strip().split(" ", 2)[1];
+            String page = Files.readString(Path.of("../docs/guides", name + ".md"));
+            assertThat(page).containsOnlyOnce(fence);
+            int start = page.indexOf(fence) + fence.length();
+            return page.substring(start, page.indexOf("```", start));
+        }
+    }
+
+    @TempDir
+    Path dir;
+
+    @ParameterizedTest
+    @EnumSource
+    void theProgramDeclaresTheResourceOfItsRow(Guide guide) throws Exception {
+        Path source =
+                Files.writeString(dir.resolve(guide.mainClass + ".java"), guide.block(guide.programFence) + guide.ownClasses);
+        ByteArrayOutputStream errors = new ByteArrayOutputStream();
+        int failed = ToolProvider.getSystemJavaCompiler()
+                .run(null, null, errors, "-proc:none", "-cp", System.getProperty("java.class.path"), source.toString());
+        assertThat(failed).as("%s", errors.toString(StandardCharsets.UTF_8)).isZero();
+
+        try (URLClassLoader program = new URLClassLoader(
+                new URL[] {dir.toUri().toURL()}, getClass().getClassLoader())) {
+            Field spec = program.loadClass(guide.mainClass).getDeclaredField("SPEC");
+            spec.setAccessible(true);
+            assertThat(Applications.of(Event.CLOSE, dir).stream()
+                            .filter(application -> application.name.equals(guide.row))
+                            .<Object>map(application -> application.spec))
+                    .containsExactly(spec.get(null));
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void theConfigIsValidAndHasTheSettingsOfTheMatrix(Guide guide) throws IOException {
+        assertThat(differencesFromTheMatrix(guide.block(guide.settingsFence))).containsExactly(LOAD_INTERVAL);
+    }
+
+    @Test
+    void findsASettingThatTheMatrixDoesNotRun() throws IOException {
+        String planted = Guide.CONSUMER.block(Guide.CONSUMER.settingsFence) + "broker.lease.grace.ms=30000\n";
+
+        assertThat(differencesFromTheMatrix(planted)).containsExactlyInAnyOrder(LOAD_INTERVAL, "broker.lease.grace.ms");
+    }
+
+    private List<String> differencesFromTheMatrix(String file) throws IOException {
+        Properties given = new Properties();
+        given.load(new StringReader(file));
+        Map<String, String> atThisSite = new HashMap<>(Cluster.SETTINGS);
+        given.stringPropertyNames().stream()
+                .filter(SITE_KEYS::contains)
+                .forEach(key -> atThisSite.put(key, given.getProperty(key, "")));
+        NodeConfig guide = NodeConfigReader.read(Files.writeString(dir.resolve("node.properties"), file));
+        NodeConfig matrix = NodeConfigReader.read(atThisSite);
+        return ConfigKeys.all().stream()
+                .filter(key -> !guide.find(key).equals(matrix.find(key)))
+                .map(ConfigKey::name)
+                .toList();
+    }
+}
