@@ -139,15 +139,15 @@ class GuidesTest {
     @ParameterizedTest
     @EnumSource
     void theProgramDeclaresTheResourceOfItsRow(Guide guide) throws Exception {
-        Path source =
-                Files.writeString(dir.resolve(guide.mainClass + ".java"), guide.block(guide.programFence) + guide.ownClasses);
+        Path source = Files.writeString(
+                dir.resolve(guide.mainClass + ".java"), guide.block(guide.programFence) + guide.ownClasses);
         ByteArrayOutputStream errors = new ByteArrayOutputStream();
         int failed = ToolProvider.getSystemJavaCompiler()
                 .run(null, null, errors, "-proc:none", "-cp", System.getProperty("java.class.path"), source.toString());
         assertThat(failed).as("%s", errors.toString(StandardCharsets.UTF_8)).isZero();
 
-        try (URLClassLoader program = new URLClassLoader(
-                new URL[] {dir.toUri().toURL()}, getClass().getClassLoader())) {
+        try (URLClassLoader program =
+                new URLClassLoader(new URL[] {dir.toUri().toURL()}, getClass().getClassLoader())) {
             Field spec = program.loadClass(guide.mainClass).getDeclaredField("SPEC");
             spec.setAccessible(true);
             assertThat(Applications.of(Event.CLOSE, dir).stream()

@@ -28,7 +28,8 @@ class NeedsOperatorTest {
 
     @Test
     void theBoundsAreThoseOfTheOracle() throws IOException {
-        assertThat(table(BOUNDS, "incident").stream().map(row -> List.of(row.get(0), row.get(2), row.get(3), row.get(4))))
+        assertThat(table(BOUNDS, "incident").stream()
+                        .map(row -> List.of(row.get(0), row.get(2), row.get(3), row.get(4))))
                 .containsExactlyElementsOf(Stream.of(Incident.values())
                         .map(each -> List.of(
                                 label(each),
