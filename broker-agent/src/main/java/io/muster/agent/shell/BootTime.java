@@ -10,6 +10,8 @@ import java.util.function.LongSupplier;
 final class BootTime implements LongSupplier {
     private final Path uptime;
     private volatile boolean unknown;
+    /** Some containers emulate the file in whole seconds. Each of those ticks would look like a suspension. */
+    private volatile boolean hasFractions;
 
     BootTime() {
         this(Path.of("/proc/uptime"));
@@ -27,7 +29,11 @@ final class BootTime implements LongSupplier {
         try {
             // "12345.67 4567.89": seconds since boot, and seconds that processors were idle.
             String text = Files.readString(uptime);
-            return (long) (Double.parseDouble(text.substring(0, text.indexOf(' '))) * 1e9);
+            double seconds = Double.parseDouble(text.substring(0, text.indexOf(' ')));
+            if (seconds % 1 != 0) {
+                hasFractions = true;
+            }
+            return hasFractions ? (long) (seconds * 1e9) : -1;
         } catch (NoSuchFileException | RuntimeException e) {
             unknown = true;
             return -1;
