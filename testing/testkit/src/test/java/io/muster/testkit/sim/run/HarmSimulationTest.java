@@ -24,25 +24,29 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The oracle of invariant 26 accepts today's rules, and rejects each rule of 0.2.0 that they replace. */
 class HarmSimulationTest {
-    private static final List<Integer> BROKERS = List.of(4, 5, 6, 7);
+    private static final int SUBJECT = 4;
 
-    private static SimCluster trial(PlantedBugs bugs, int subject, Event event) {
-        // Seed 11 has the default timeouts.
+    /** They have the default timeouts. */
+    private static final List<Integer> SEEDS = List.of(11, 22, 33, 44, 55, 66, 77, 88);
+
+    private static SimCluster trial(int seed, PlantedBugs bugs, Event event) {
         SimCluster cluster = new SimCluster(
-                new ClusterShape(11, 3, 4, false, 500, 300_000), Set.of(SimFeature.SLOW_CALLS), bugs, null, null);
+                new ClusterShape(seed, 3, 4, false, 500, 300_000), Set.of(SimFeature.SLOW_CALLS), bugs, null, null);
         cluster.runFor(8 * SECOND);
         Operator operator = new Operator(cluster, new SplittableRandom(1));
         operator.resources().create(new SimSetup.Work("work", 80, 2, StateKind.STATE_NONE, OwnershipMode.LEASED));
         cluster.runFor(10 * SECOND);
-        new HarmTrial(cluster, operator, new SplittableRandom(1)).run(subject, event);
+        new HarmTrial(cluster, operator, new SplittableRandom(1)).run(SUBJECT, event);
         return cluster;
     }
 
-    /** The harm needs a broker with slow work, which depends on the placement. */
+    /** The harm needs slow work on the subject at the right moment, which not every seed has. */
     private static void assertHarm(PlantedBugs bugs, Event event, String harm) {
-        assertThat(BROKERS.stream()
-                        .map(subject -> catchThrowableOfType(InvariantBroken.class, () -> trial(bugs, subject, event)))
-                        .anyMatch(broken -> broken != null && broken.number() == 26 && broken.getMessage().contains(harm)))
+        assertThat(SEEDS.stream()
+                        .map(seed -> catchThrowableOfType(InvariantBroken.class, () -> trial(seed, bugs, event)))
+                        .anyMatch(broken -> broken != null
+                                && broken.number() == 26
+                                && broken.toString().contains(harm)))
                 .as("the oracle reports: %s", harm)
                 .isTrue();
     }
@@ -59,7 +63,11 @@ class HarmSimulationTest {
     @ParameterizedTest
     @EnumSource
     void slowWorkIsNotHarmed(Event event) {
-        assertThat(trial(PlantedBugs.NONE, BROKERS.get(0), event).invariants().checks().get(26)).isGreaterThan(100);
+        assertThat(trial(SEEDS.get(0), PlantedBugs.NONE, event)
+                        .invariants()
+                        .checks()
+                        .get(26))
+                .isGreaterThan(100);
     }
 
     @Test
