@@ -4,22 +4,22 @@
 #   benchmarks/run.sh [PART...]     default: all parts but kafka, processes and peers
 #
 # Timed parts, which need an otherwise idle machine:
-#   failover    the faults of `muster demo`; needs root
-#   embedded    the failover of an embedded application whose lead takes LEAD_MS (100)
-#   checkpoints the latency of a save, and a failover during 1,000 saves a second
-#   faults      delay, loss, stalled disks, frozen voters and a lost zone; needs root, ip and gcc
-#   brokers     BROKERS (300) brokers and PARTITIONS (30000) partitions
-#   large       large resources on three nodes
-#   idle        processor time, threads and memory of nodes without work, after 15 minutes
-#   start       the start of a node and of a command
-#   check       the check of an ownership
-#   kafka       examples/kafka-broker beside Kafka, which is downloaded: a table and the README's chart
-#   processes   Muster's column of that table alone
-#   peers       one application on Muster, on Helix with ZooKeeper and on Pekko, which are downloaded
+#   failover     the faults of `muster demo`; needs root
+#   embedded     the failover of an embedded application whose lead takes LEAD_MS (100)
+#   checkpoints  the latency of a save, and a failover during 1,000 saves a second
+#   faults       delay, loss, stalled disks, frozen voters and a lost zone; needs root, ip and gcc
+#   brokers      BROKERS (300) brokers and PARTITIONS (30000) partitions
+#   large        large resources on three nodes
+#   idle         processor time, threads and memory of nodes without work, after 15 minutes
+#   start        the start of a node and of a command
+#   check        the check of an ownership
+#   kafka        examples/kafka-broker beside Kafka, which is downloaded: a table and the README's chart
+#   processes    Muster's column of that table alone
+#   peers        one application on Muster, on Helix with ZooKeeper and on Pekko, which are downloaded
 # Parts whose results do not depend on the machine's load:
-#   heap        heap for each partition and replica
-#   jars        the dependencies of each artifact
-#   placement   replicas moved as brokers join and leave, among BROKERS (30) and PARTITIONS (10000); moves under a skewed load
+#   heap         heap for each partition and replica
+#   jars         the dependencies of each artifact
+#   placement    replicas moved as brokers join and leave, among BROKERS (30) and PARTITIONS (10000); moves under a skewed load
 #
 # RUNS (3) sets the repetitions of failover, embedded, large, start, kafka and the kills of peers.
 # MUSTER_SKIP_BUILD=1 measures what was built before.
