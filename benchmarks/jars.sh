@@ -8,7 +8,7 @@ tree=$(mktemp)
 trap 'rm -f "$tree"' EXIT
 
 printf '| artifact | jars | size |\n|---|---|---|\n'
-for path in libraries/client broker-agent libraries/voter packaging/embedded; do
+for path in libraries/client broker-agent voter packaging/embedded; do
     module=${path##*/}
     if [[ $module == embedded ]]; then # its jar contains most dependencies, and its published POM lists the rest
         project=(-f "$path/target/dependency-reduced-pom.xml")

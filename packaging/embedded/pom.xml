@@ -92,7 +92,7 @@
                 <resource><directory>../../libraries/quorum/src/main/java</directory></resource>
                 <resource><directory>../../controller/src/main/java</directory></resource>
                 <resource><directory>../../broker-agent/src/main/java</directory></resource>
-                <resource><directory>../../libraries/voter/src/main/java</directory></resource>
+                <resource><directory>../../voter/src/main/java</directory></resource>
               </resources>
             </configuration>
           </execution>

@@ -88,7 +88,7 @@ class AdvisedCommandsTest {
                 "metadata-log/src/main",
                 "libraries/config/src/main",
                 "libraries/client/src/main",
-                "libraries/voter/src/main",
+                "voter/src/main",
                 "cli/src/deb",
                 "libraries/quorum/src/main",
                 "controller/src/main",

@@ -52,7 +52,7 @@ class ShippedFilesIT {
                 "libraries/quorum",
                 "controller",
                 "broker-agent",
-                "libraries/voter",
+                "voter",
                 "cli")) {
             for (Path file :
                     files(SOURCES.resolve(part).resolve("src"), ".*/src/(main|dist)/.*\\.(java|properties|yml)")) {
@@ -101,7 +101,7 @@ class ShippedFilesIT {
         "metadata-log, io/muster/error/.*",
         "libraries/client, io/muster/(error|client|routes)/.*",
         "broker-agent, io/muster/(?!testkit/).*",
-        "libraries/voter, io/muster/(?!testkit/).*",
+        "voter, io/muster/(?!testkit/).*",
         "testing/testkit, .*"
     })
     void aJavadocJarHasTheApiOfItsArtifactAndItsDependencies(String module, String pages) throws IOException {

@@ -5,7 +5,6 @@
     <groupId>io.muster</groupId>
     <artifactId>muster</artifactId>
     <version>0.4.0-SNAPSHOT</version>
-    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>muster-voter</artifactId>
   <name>Muster :: voter</name>
@@ -14,7 +13,7 @@
   <properties>
     <test.forks>3</test.forks>
     <api.jar.phase>package</api.jar.phase>
-    <api.sources>../../broker-agent/src/main/java;../client/src/main/java;../../metadata-log/src/main/java</api.sources>
+    <api.sources>../broker-agent/src/main/java;../libraries/client/src/main/java;../metadata-log/src/main/java</api.sources>
   </properties>
 
   <dependencies>

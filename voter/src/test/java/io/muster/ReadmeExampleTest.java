@@ -99,14 +99,14 @@ class ReadmeExampleTest {
         List<String> commands =
                 block("```sh two-commands\n").replaceAll(" *#.*", "").lines().toList();
         assertThat(commands).containsExactly("bin/muster demo", "mvn -B verify");
-        assertThat(Files.readAllLines(Path.of("../../.ci/run")))
+        assertThat(Files.readAllLines(Path.of("../.ci/run")))
                 .as("a line of .ci/run starts with '%s'", commands.get(1))
                 .anyMatch(line -> (line + " ").startsWith(commands.get(1) + " "));
     }
 
     @Test
     void theDependencyIsTheOneThatAnExampleIsBuiltWith() throws IOException {
-        String pom = Files.readString(Path.of("../../examples/hello/pom.xml"));
+        String pom = Files.readString(Path.of("../examples/hello/pom.xml"));
         Matcher version = Pattern.compile("<muster.version>(.*?)<").matcher(pom);
         assertThat(version.find()).isTrue();
         assertThat(pom.replace("${muster.version}", version.group(1)))
