@@ -1,7 +1,7 @@
 package io.muster;
 
 import io.muster.agent.Partition;
-import io.muster.agent.core.CreatedFiles;
+import io.muster.agent.core.base.CreatedFiles;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.storage.DurableFiles;
 import io.muster.task.SharedThreads;

@@ -1,8 +1,8 @@
 package io.muster;
 
 import io.muster.agent.Partition;
-import io.muster.agent.core.CreatedFiles;
-import io.muster.agent.core.LocalData;
+import io.muster.agent.core.base.CreatedFiles;
+import io.muster.agent.core.base.LocalData;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.logging.SafeLogger;

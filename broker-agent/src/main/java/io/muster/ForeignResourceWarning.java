@@ -1,7 +1,7 @@
 package io.muster;
 
 import io.muster.agent.Ownership;
-import io.muster.agent.core.AgentListener;
+import io.muster.agent.core.port.AgentListener;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.MetadataImage;
 import java.util.LinkedHashSet;

@@ -1,6 +1,6 @@
 package io.muster;
 
-import io.muster.agent.core.AgentState;
+import io.muster.agent.core.port.AgentState;
 
 /** The lifecycle state of a member. */
 public enum MemberState {

@@ -4,7 +4,7 @@ import io.muster.agent.NotOwnerException;
 import io.muster.agent.Ownership;
 import io.muster.agent.Partition;
 import io.muster.agent.Workload;
-import io.muster.agent.core.OwnershipHandle;
+import io.muster.agent.core.port.OwnershipHandle;
 import io.muster.agent.work.ApplicationFailure;
 import io.muster.logging.SafeLogger;
 import java.time.Duration;

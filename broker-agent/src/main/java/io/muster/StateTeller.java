@@ -1,7 +1,7 @@
 package io.muster;
 
-import io.muster.agent.core.AgentListener;
-import io.muster.agent.core.AgentState;
+import io.muster.agent.core.port.AgentListener;
+import io.muster.agent.core.port.AgentState;
 import io.muster.logging.SafeLogger;
 import io.muster.task.Threads;
 import java.util.concurrent.ExecutorService;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.muster.agent.Partition;
-import io.muster.agent.core.CreatedFiles;
-import io.muster.agent.core.LocalData;
+import io.muster.agent.core.base.CreatedFiles;
+import io.muster.agent.core.base.LocalData;
 import io.muster.metadata.image.DataIds;
 import java.io.IOException;
 import java.nio.charset.Charset;

@@ -7,7 +7,7 @@ import io.muster.agent.Ownership;
 import io.muster.agent.Partition;
 import io.muster.agent.RetryLater;
 import io.muster.agent.Workload;
-import io.muster.agent.core.CallbackKind;
+import io.muster.agent.core.port.CallbackKind;
 import io.muster.agent.work.Application;
 import java.time.Duration;
 import java.util.ArrayList;

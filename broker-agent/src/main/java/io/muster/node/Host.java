@@ -1,8 +1,8 @@
 package io.muster.node;
 
 import io.micrometer.core.instrument.MeterRegistry;
-import io.muster.agent.core.AgentListener;
-import io.muster.agent.core.LocalData;
+import io.muster.agent.core.base.LocalData;
+import io.muster.agent.core.port.AgentListener;
 import io.muster.exit.ExitHandler;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package io.muster.node;
 
 import io.muster.agent.Workload;
-import io.muster.agent.core.AgentListener;
-import io.muster.agent.core.AgentListeners;
+import io.muster.agent.core.port.AgentListener;
+import io.muster.agent.core.port.AgentListeners;
 import io.muster.agent.metrics.AgentMetrics;
 import io.muster.agent.shell.Agent;
 import io.muster.agent.shell.FeedChoice;

@@ -1,6 +1,6 @@
 package io.muster.node;
 
-import io.muster.agent.core.AgentState;
+import io.muster.agent.core.port.AgentState;
 import io.muster.agent.shell.Agent;
 import io.muster.agent.shell.AgentStatus;
 import io.muster.config.Voter;

@@ -1,9 +1,9 @@
 package io.muster.node;
 
 import io.muster.agent.Workload;
-import io.muster.agent.core.AgentSettings;
-import io.muster.agent.core.LocalData;
-import io.muster.agent.core.UnfinishedLead;
+import io.muster.agent.core.base.AgentSettings;
+import io.muster.agent.core.base.LocalData;
+import io.muster.agent.core.base.UnfinishedLead;
 import io.muster.agent.work.Restricted;
 import io.muster.client.feed.FeedClient;
 import io.muster.metadata.storage.StorageDirectory;

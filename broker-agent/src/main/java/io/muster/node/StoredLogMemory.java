@@ -1,7 +1,7 @@
 package io.muster.node;
 
-import io.muster.agent.core.LocalData;
-import io.muster.agent.core.LogMemory;
+import io.muster.agent.core.base.LocalData;
+import io.muster.agent.core.base.LogMemory;
 import io.muster.error.MusterException;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.storage.JoinedLog;

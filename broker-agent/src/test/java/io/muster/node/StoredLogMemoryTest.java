@@ -3,7 +3,7 @@ package io.muster.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.muster.agent.core.LocalData;
+import io.muster.agent.core.base.LocalData;
 import io.muster.metadata.storage.JoinedLog;
 import io.muster.metadata.storage.StorageDirectory;
 import io.muster.metadata.storage.StorageIdentity;

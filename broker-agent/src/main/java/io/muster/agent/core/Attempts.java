@@ -1,6 +1,7 @@
 package io.muster.agent.core;
 
 import io.muster.agent.RetryLater;
+import io.muster.agent.core.base.Nanos;
 import io.muster.task.ExponentialBackoff;
 
 /**

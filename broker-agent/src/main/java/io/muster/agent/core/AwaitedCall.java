@@ -1,5 +1,8 @@
 package io.muster.agent.core;
 
+import io.muster.agent.core.port.Callback;
+import io.muster.agent.core.port.CallbackKind;
+import io.muster.agent.core.port.PreparationHandle;
 import org.jspecify.annotations.Nullable;
 
 /**

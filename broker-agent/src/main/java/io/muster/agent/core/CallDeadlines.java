@@ -1,5 +1,9 @@
 package io.muster.agent.core;
 
+import io.muster.agent.core.base.AgentSettings;
+import io.muster.agent.core.base.Nanos;
+import io.muster.agent.core.port.Callback;
+import io.muster.agent.core.port.CallbackKind;
 import io.muster.logging.SafeLogger;
 import io.muster.rpc.v1.LeadReport;
 import io.muster.rpc.v1.Registered;

@@ -2,6 +2,10 @@ package io.muster.agent.core;
 
 import io.muster.agent.RetryLater;
 import io.muster.agent.core.FailedPartitions.Kind;
+import io.muster.agent.core.port.AgentListener;
+import io.muster.agent.core.port.Callback;
+import io.muster.agent.core.port.CallbackKind;
+import io.muster.agent.core.port.OwnershipHandle;
 import io.muster.logging.SafeLogger;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,8 @@
 package io.muster.agent.core;
 
 import io.muster.agent.RetryLater;
+import io.muster.agent.core.port.Callback;
+import io.muster.agent.core.port.PreparationHandle;
 import org.jspecify.annotations.Nullable;
 
 /** How a call into the application has ended. */

@@ -1,5 +1,7 @@
 package io.muster.agent.core;
 
+import io.muster.agent.core.base.AgentSettings;
+import io.muster.agent.core.port.CallbackKind;
 import io.muster.config.BrokerKeys;
 import io.muster.metadata.image.resource.Resource;
 import java.util.HashMap;

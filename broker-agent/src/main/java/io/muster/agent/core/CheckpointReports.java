@@ -2,7 +2,9 @@ package io.muster.agent.core;
 
 import com.google.protobuf.ByteString;
 import io.muster.agent.Partition;
-import io.muster.agent.core.CheckpointHandle.Save;
+import io.muster.agent.core.port.CheckpointHandle;
+import io.muster.agent.core.port.CheckpointHandle.Save;
+import io.muster.agent.core.port.OwnershipHandle;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.metadata.image.Checkpoint;

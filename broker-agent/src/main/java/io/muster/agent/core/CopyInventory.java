@@ -1,6 +1,8 @@
 package io.muster.agent.core;
 
 import io.muster.agent.Partition;
+import io.muster.agent.core.base.LocalData;
+import io.muster.agent.core.base.LogBinding;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;

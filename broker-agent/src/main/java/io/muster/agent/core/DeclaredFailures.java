@@ -1,6 +1,7 @@
 package io.muster.agent.core;
 
 import io.muster.agent.Partition;
+import io.muster.agent.core.base.Nanos;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

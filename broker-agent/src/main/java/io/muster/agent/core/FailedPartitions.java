@@ -1,6 +1,7 @@
 package io.muster.agent.core;
 
 import io.muster.agent.Partition;
+import io.muster.agent.core.base.Nanos;
 import io.muster.client.status.RolloutGates;
 import io.muster.rpc.v1.RolloutVerdict;
 import java.util.Collection;

@@ -1,5 +1,7 @@
 package io.muster.agent.core;
 
+import io.muster.agent.core.base.ApplicationText;
+import io.muster.agent.core.port.OwnershipHandle;
 import io.muster.rpc.v1.BrokerVitals;
 import java.util.Comparator;
 import java.util.List;

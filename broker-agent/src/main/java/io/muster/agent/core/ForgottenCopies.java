@@ -1,6 +1,7 @@
 package io.muster.agent.core;
 
 import io.muster.agent.Partition;
+import io.muster.agent.core.base.LocalData;
 import io.muster.log.v1.Inventory;
 import io.muster.log.v1.ResourceCopies;
 import io.muster.logging.SafeLogger;

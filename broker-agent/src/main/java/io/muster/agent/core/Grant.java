@@ -1,5 +1,8 @@
 package io.muster.agent.core;
 
+import io.muster.agent.core.lease.Standing;
+import io.muster.agent.core.port.OwnershipHandle;
+
 /** The agent's side of one ownership, from just before {@code lead} until nothing can run under it. Not thread-safe. */
 final class Grant {
     private enum State {

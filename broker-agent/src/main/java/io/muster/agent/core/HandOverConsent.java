@@ -1,6 +1,10 @@
 package io.muster.agent.core;
 
 import io.muster.agent.Partition;
+import io.muster.agent.core.base.Nanos;
+import io.muster.agent.core.port.AgentOutputs;
+import io.muster.agent.core.port.HandOverGate;
+import io.muster.agent.core.port.OwnershipHandle;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.rpc.v1.HandOverRequest;
 import io.muster.rpc.v1.Heartbeat;

@@ -8,9 +8,6 @@ import java.time.Duration;
  * @param releaseTimeout that of the cluster; a resource may have its own
  */
 record HandOverLimits(Duration releaseTimeout, Duration shutdownTimeout) {
-    /** An action of this length counts as a job, and a shorter one as a request. */
-    static final long LONG_ACTION_NS = 1_000_000_000L;
-
     /** The limit for callbacks, and for actions in an operator's move or after a failure. */
     Duration release(ReplicaTarget target) {
         return target.releaseTimeout(releaseTimeout);

@@ -1,5 +1,6 @@
 package io.muster.agent.core;
 
+import io.muster.agent.core.readyset.ReadySetHandle;
 import io.muster.rpc.v1.FollowerLag;
 import io.muster.rpc.v1.StatusUpdate;
 import java.util.Comparator;

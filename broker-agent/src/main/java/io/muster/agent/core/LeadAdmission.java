@@ -1,5 +1,6 @@
 package io.muster.agent.core;
 
+import io.muster.agent.core.base.Nanos;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;

@@ -1,5 +1,7 @@
 package io.muster.agent.core;
 
+import io.muster.agent.core.base.Nanos;
+
 /**
  * How this broker leaves the cluster, in up to three steps. <em>Asked</em>: it has asked the controller to move its work.
  * <em>Leaving</em>: every guard is closed and {@code release} runs. <em>Quit</em>: it accepts no further lease, so there is a time

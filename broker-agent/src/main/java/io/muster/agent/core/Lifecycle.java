@@ -1,5 +1,9 @@
 package io.muster.agent.core;
 
+import io.muster.agent.core.lease.Tenure;
+import io.muster.agent.core.port.AgentListener;
+import io.muster.agent.core.port.AgentState;
+import io.muster.agent.core.session.ControllerLink;
 import io.muster.error.MusterException;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.broker.Broker;

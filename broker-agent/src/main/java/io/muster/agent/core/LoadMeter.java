@@ -1,6 +1,8 @@
 package io.muster.agent.core;
 
 import io.muster.agent.Partition;
+import io.muster.agent.core.base.Nanos;
+import io.muster.agent.core.port.OwnershipHandle;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.resource.LoadSteps;
 import io.muster.metadata.record.Feature;

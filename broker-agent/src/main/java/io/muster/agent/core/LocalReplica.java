@@ -1,6 +1,11 @@
 package io.muster.agent.core;
 
 import io.muster.agent.Partition;
+import io.muster.agent.core.lease.Standing;
+import io.muster.agent.core.port.Callback;
+import io.muster.agent.core.port.CallbackKind;
+import io.muster.agent.core.port.OwnershipHandle;
+import io.muster.agent.core.port.PreparationHandle;
 import io.muster.metadata.image.PartitionState;
 import java.util.Map;
 import java.util.Objects;

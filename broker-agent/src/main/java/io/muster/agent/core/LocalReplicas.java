@@ -1,6 +1,9 @@
 package io.muster.agent.core;
 
 import io.muster.agent.Partition;
+import io.muster.agent.core.lease.Standing;
+import io.muster.agent.core.port.AgentListener;
+import io.muster.agent.core.port.OwnershipHandle;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;

@@ -1,6 +1,7 @@
 package io.muster.agent.core;
 
 import io.muster.agent.Partition;
+import io.muster.agent.core.port.OwnershipHandle;
 import io.muster.rpc.v1.Heartbeat;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,5 +1,7 @@
 package io.muster.agent.core;
 
+import io.muster.agent.core.base.AgentSettings;
+import io.muster.agent.core.base.Nanos;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.HandledResources;

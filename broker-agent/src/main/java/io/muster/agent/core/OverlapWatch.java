@@ -1,5 +1,7 @@
 package io.muster.agent.core;
 
+import io.muster.agent.core.port.AgentListener;
+import io.muster.agent.core.port.OwnershipHandle;
 import io.muster.log.v1.OwnershipMode;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.PartitionState;

@@ -1,6 +1,14 @@
 package io.muster.agent.core;
 
 import io.muster.agent.Partition;
+import io.muster.agent.core.base.AgentSettings;
+import io.muster.agent.core.lease.Standing;
+import io.muster.agent.core.lease.Tenure;
+import io.muster.agent.core.port.AgentListener;
+import io.muster.agent.core.port.AgentOutputs;
+import io.muster.agent.core.port.CallbackKind;
+import io.muster.agent.core.port.OwnershipHandle;
+import io.muster.agent.core.port.ReleaseOutcome;
 import io.muster.config.BrokerKeys;
 import io.muster.logging.SafeLogger;
 import java.time.Duration;

@@ -1,5 +1,6 @@
 package io.muster.agent.core;
 
+import io.muster.agent.core.port.PreparationHandle;
 import io.muster.rpc.v1.Heartbeat;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;

@@ -1,5 +1,7 @@
 package io.muster.agent.core;
 
+import io.muster.agent.core.base.Nanos;
+import io.muster.agent.core.port.OwnershipHandle;
 import io.muster.logging.SafeLogger;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,5 +1,9 @@
 package io.muster.agent.core;
 
+import io.muster.agent.core.port.AgentOutputs;
+import io.muster.agent.core.port.Callback;
+import io.muster.agent.core.port.CallbackKind;
+import io.muster.agent.core.port.PreparationHandle;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

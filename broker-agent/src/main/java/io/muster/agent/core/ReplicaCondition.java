@@ -1,5 +1,7 @@
 package io.muster.agent.core;
 
+import io.muster.agent.core.base.ApplicationText;
+import io.muster.agent.core.lease.Standing;
 import io.muster.rpc.v1.ReplicaStatus.State;
 import java.util.EnumMap;
 import java.util.Map;

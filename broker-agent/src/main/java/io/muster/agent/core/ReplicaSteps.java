@@ -1,6 +1,15 @@
 package io.muster.agent.core;
 
 import io.muster.agent.Partition;
+import io.muster.agent.core.base.AgentSettings;
+import io.muster.agent.core.base.Nanos;
+import io.muster.agent.core.lease.LeaseClock;
+import io.muster.agent.core.lease.Standing;
+import io.muster.agent.core.port.AgentListener;
+import io.muster.agent.core.port.AgentOutputs;
+import io.muster.agent.core.port.Callback;
+import io.muster.agent.core.port.CallbackKind;
+import io.muster.agent.core.port.OwnershipHandle;
 import io.muster.logging.SafeLogger;
 import io.muster.rpc.v1.Registered;
 import java.util.LinkedHashMap;

@@ -2,6 +2,10 @@ package io.muster.agent.core;
 
 import io.muster.agent.Ownership;
 import io.muster.agent.Partition;
+import io.muster.agent.core.readyset.ReadyProposals;
+import io.muster.agent.core.readyset.ReadySetHandle;
+import io.muster.agent.core.readyset.ReadyState;
+import io.muster.agent.core.readyset.ViewDelivery;
 import io.muster.rpc.v1.ReplicaPosition;
 import java.util.Objects;
 import java.util.concurrent.Executor;

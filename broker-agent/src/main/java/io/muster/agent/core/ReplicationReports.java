@@ -1,5 +1,7 @@
 package io.muster.agent.core;
 
+import io.muster.agent.core.lease.Standing;
+import io.muster.agent.core.readyset.ReadyProposals;
 import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.PartitionRefs;
 import io.muster.rpc.v1.ReadyChange;

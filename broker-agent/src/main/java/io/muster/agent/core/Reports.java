@@ -1,6 +1,10 @@
 package io.muster.agent.core;
 
 import io.muster.agent.Partition;
+import io.muster.agent.core.base.ApplicationText;
+import io.muster.agent.core.lease.Standing;
+import io.muster.agent.core.port.CallbackKind;
+import io.muster.agent.core.port.PreparationHandle;
 import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.LeadReport;
 import io.muster.rpc.v1.PartitionRefs;

@@ -3,6 +3,8 @@ package io.muster.agent.core;
 import io.muster.agent.Partition;
 import io.muster.agent.core.FailedPartitions.Failure;
 import io.muster.agent.core.FailedPartitions.Kind;
+import io.muster.agent.core.base.ApplicationText;
+import io.muster.agent.core.base.Nanos;
 import io.muster.rpc.v1.NeverServed;
 import io.muster.rpc.v1.NeverServed.Stage;
 import io.muster.task.ExponentialBackoff;

@@ -1,6 +1,7 @@
 package io.muster.agent.core;
 
 import io.muster.agent.RetryLater;
+import io.muster.agent.core.base.Nanos;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

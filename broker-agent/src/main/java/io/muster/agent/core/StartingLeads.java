@@ -1,5 +1,7 @@
 package io.muster.agent.core;
 
+import io.muster.agent.core.base.AgentSettings;
+import io.muster.agent.core.port.Callback;
 import io.muster.rpc.v1.BrokerPace;
 import io.muster.rpc.v1.StatusUpdate;
 import java.util.HashSet;

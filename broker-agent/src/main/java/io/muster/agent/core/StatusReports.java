@@ -1,6 +1,8 @@
 package io.muster.agent.core;
 
 import io.muster.agent.Partition;
+import io.muster.agent.core.lease.Standing;
+import io.muster.agent.core.port.PreparationHandle;
 import io.muster.rpc.v1.ReplicaStatus.State;
 import io.muster.rpc.v1.ReplicaUpdate;
 import io.muster.rpc.v1.StatusUpdate;

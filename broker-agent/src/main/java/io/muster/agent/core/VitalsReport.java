@@ -1,6 +1,9 @@
 package io.muster.agent.core;
 
 import io.muster.agent.Partition;
+import io.muster.agent.core.base.AgentSettings;
+import io.muster.agent.core.base.ApplicationText;
+import io.muster.agent.core.base.Nanos;
 import io.muster.rpc.v1.BrokerVitals;
 import io.muster.rpc.v1.ControllerFailures;
 import io.muster.rpc.v1.RolloutEvidence;

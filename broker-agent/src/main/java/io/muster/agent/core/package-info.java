@@ -1,7 +1,9 @@
 /**
  * The agent without thread, clock or gRPC. {@link io.muster.agent.core.AgentCore} receives events with their times, and answers
- * through {@link io.muster.agent.core.AgentOutputs}. The shell and the simulator drive the same core. Depends on the image, the wire
+ * through {@link io.muster.agent.core.port.AgentOutputs}. The shell and the simulator drive the same core. Depends on the image, the wire
  * messages, the search for the controller and the embedded API.
+ *
+ * <p>This package holds the replicas and their reports. The packages below it do not depend on it.
  */
 @NullMarked
 package io.muster.agent.core;

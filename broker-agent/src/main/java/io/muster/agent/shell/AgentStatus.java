@@ -1,6 +1,6 @@
 package io.muster.agent.shell;
 
-import io.muster.agent.core.AgentState;
+import io.muster.agent.core.port.AgentState;
 
 /**
  * The state of an agent at one instant, for health checks, metrics and the status page.

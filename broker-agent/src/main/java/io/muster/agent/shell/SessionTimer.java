@@ -1,7 +1,7 @@
 package io.muster.agent.shell;
 
 import io.muster.agent.core.AgentCore;
-import io.muster.agent.core.LeaseClock;
+import io.muster.agent.core.lease.LeaseClock;
 import io.muster.agent.rpc.VoterConnections;
 import io.muster.task.SharedThreads;
 import io.muster.task.Surviving;

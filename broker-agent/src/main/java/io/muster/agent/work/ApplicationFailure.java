@@ -1,7 +1,7 @@
 package io.muster.agent.work;
 
 import io.muster.agent.RetryLater;
-import io.muster.agent.core.ApplicationText;
+import io.muster.agent.core.base.ApplicationText;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

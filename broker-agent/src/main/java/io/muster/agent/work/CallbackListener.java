@@ -1,6 +1,6 @@
 package io.muster.agent.work;
 
-import io.muster.agent.core.CallbackKind;
+import io.muster.agent.core.port.CallbackKind;
 
 /** Receives the durations of calls into the application, on callback threads. Must return at once and not throw. */
 public interface CallbackListener {

@@ -2,9 +2,9 @@ package io.muster.agent.work;
 
 import io.muster.agent.Ownership;
 import io.muster.agent.core.CallResult;
-import io.muster.agent.core.Callback;
-import io.muster.agent.core.CallbackKind;
-import io.muster.agent.core.PreparationHandle;
+import io.muster.agent.core.port.Callback;
+import io.muster.agent.core.port.CallbackKind;
+import io.muster.agent.core.port.PreparationHandle;
 import io.muster.config.BrokerKeys;
 import io.muster.logging.FlightRecording;
 import io.muster.logging.LogFields;

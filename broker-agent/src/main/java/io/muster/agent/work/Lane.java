@@ -1,6 +1,6 @@
 package io.muster.agent.work;
 
-import io.muster.agent.core.Callback;
+import io.muster.agent.core.port.Callback;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

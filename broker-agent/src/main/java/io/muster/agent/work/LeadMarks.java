@@ -1,7 +1,7 @@
 package io.muster.agent.work;
 
 import io.muster.agent.Ownership;
-import io.muster.agent.core.UnfinishedLead;
+import io.muster.agent.core.base.UnfinishedLead;
 import io.muster.logging.SafeLogger;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,6 +1,6 @@
 package io.muster.agent.work;
 
-import io.muster.agent.core.AgentListener;
+import io.muster.agent.core.port.AgentListener;
 import io.muster.logging.SafeLogger;
 import io.muster.task.Threads;
 import java.util.concurrent.ExecutorService;

@@ -1,6 +1,6 @@
 package io.muster.agent.work;
 
-import io.muster.agent.core.PreparationHandle;
+import io.muster.agent.core.port.PreparationHandle;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

@@ -1,12 +1,14 @@
 package io.muster.agent.core;
 
 import static io.muster.agent.core.AgentRig.ME;
-import static io.muster.agent.core.CallbackKind.BEFORE_RELEASE;
-import static io.muster.agent.core.CallbackKind.RELEASE;
+import static io.muster.agent.core.port.CallbackKind.BEFORE_RELEASE;
+import static io.muster.agent.core.port.CallbackKind.RELEASE;
 import static io.muster.metadata.image.PartitionState.NONE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.agent.Ownership;
+import io.muster.agent.core.port.CallbackKind;
+import io.muster.agent.core.port.OwnershipHandle;
 import io.muster.log.v1.BrokerState;
 import io.muster.log.v1.FailurePolicy;
 import io.muster.rpc.v1.Heartbeat;

@@ -4,6 +4,8 @@ import static io.muster.agent.core.AgentRig.ME;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.agent.Ownership;
+import io.muster.agent.core.port.CallbackKind;
+import io.muster.agent.core.port.PreparationHandle;
 import io.muster.log.v1.BrokerState;
 import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.StateKind;

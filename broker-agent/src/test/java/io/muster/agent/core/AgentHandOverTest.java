@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.agent.Ownership;
 import io.muster.agent.Partition;
+import io.muster.agent.core.port.AgentState;
+import io.muster.agent.core.port.CallbackKind;
+import io.muster.agent.core.port.ReleaseOutcome;
 import io.muster.log.v1.StateKind;
 import io.muster.rpc.v1.BrokerPace;
 import io.muster.rpc.v1.HandOverRequest;

@@ -7,6 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.muster.agent.NotOwnerException;
 import io.muster.agent.Ownership;
+import io.muster.agent.core.port.AgentState;
+import io.muster.agent.core.port.Callback;
+import io.muster.agent.core.port.CallbackKind;
+import io.muster.agent.core.port.ReleaseOutcome;
 import io.muster.log.v1.BrokerState;
 import io.muster.metadata.image.PartitionState;
 import io.muster.rpc.v1.LeaseRenewal;

@@ -5,6 +5,7 @@ import static io.muster.agent.core.AgentRig.MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.agent.Ownership;
+import io.muster.agent.core.port.AgentState;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.Generation;
 import io.muster.rpc.v1.LeasePromise;

@@ -5,6 +5,8 @@ import static io.muster.metadata.image.PartitionState.NONE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.agent.Ownership;
+import io.muster.agent.core.port.CallbackKind;
+import io.muster.agent.core.port.ReleaseOutcome;
 import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.OptionalReleases;
 import io.muster.rpc.v1.PartitionRefs;

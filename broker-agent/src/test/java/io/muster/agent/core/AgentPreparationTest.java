@@ -5,6 +5,9 @@ import static io.muster.metadata.image.PartitionState.NONE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.muster.agent.core.port.AgentState;
+import io.muster.agent.core.port.CallbackKind;
+import io.muster.agent.core.port.PreparationHandle;
 import io.muster.log.v1.StateKind;
 import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.PrepareProgress;

@@ -1,7 +1,7 @@
 package io.muster.agent.core;
 
 import static io.muster.agent.core.AgentRig.ME;
-import static io.muster.agent.core.CallbackKind.PROPERTIES_CHANGED;
+import static io.muster.agent.core.port.CallbackKind.PROPERTIES_CHANGED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;

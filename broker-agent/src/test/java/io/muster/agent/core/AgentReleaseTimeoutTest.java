@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.muster.agent.NotOwnerException;
 import io.muster.agent.Ownership;
+import io.muster.agent.core.port.CallbackKind;
 import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.StateKind;
 import io.muster.rpc.v1.Heartbeat;

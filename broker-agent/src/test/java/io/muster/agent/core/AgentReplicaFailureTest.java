@@ -1,16 +1,17 @@
 package io.muster.agent.core;
 
 import static io.muster.agent.core.AgentRig.ME;
-import static io.muster.agent.core.CallbackKind.DROP;
-import static io.muster.agent.core.CallbackKind.LEAD;
-import static io.muster.agent.core.CallbackKind.PREPARE;
-import static io.muster.agent.core.CallbackKind.RELEASE;
-import static io.muster.agent.core.CallbackKind.REPLICAS_CHANGED;
+import static io.muster.agent.core.port.CallbackKind.DROP;
+import static io.muster.agent.core.port.CallbackKind.LEAD;
+import static io.muster.agent.core.port.CallbackKind.PREPARE;
+import static io.muster.agent.core.port.CallbackKind.RELEASE;
+import static io.muster.agent.core.port.CallbackKind.REPLICAS_CHANGED;
 import static io.muster.metadata.image.PartitionState.NONE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.agent.Ownership;
 import io.muster.agent.Partition;
+import io.muster.agent.core.port.CallbackKind;
 import io.muster.log.v1.BrokerState;
 import io.muster.log.v1.StateKind;
 import io.muster.rpc.v1.Heartbeat;

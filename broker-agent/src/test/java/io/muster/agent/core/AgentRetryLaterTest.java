@@ -1,8 +1,8 @@
 package io.muster.agent.core;
 
 import static io.muster.agent.core.AgentRig.ME;
-import static io.muster.agent.core.CallbackKind.LEAD;
-import static io.muster.agent.core.CallbackKind.PREPARE;
+import static io.muster.agent.core.port.CallbackKind.LEAD;
+import static io.muster.agent.core.port.CallbackKind.PREPARE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.agent.RetryLater;

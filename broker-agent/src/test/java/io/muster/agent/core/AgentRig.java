@@ -2,6 +2,16 @@ package io.muster.agent.core;
 
 import io.muster.agent.Ownership;
 import io.muster.agent.Partition;
+import io.muster.agent.core.base.AgentSettings;
+import io.muster.agent.core.base.LocalData;
+import io.muster.agent.core.lease.LeaseClock;
+import io.muster.agent.core.port.AgentListener;
+import io.muster.agent.core.port.AgentOutputs;
+import io.muster.agent.core.port.AgentState;
+import io.muster.agent.core.port.Callback;
+import io.muster.agent.core.port.CallbackKind;
+import io.muster.agent.core.port.OwnershipHandle;
+import io.muster.agent.core.port.ReleaseOutcome;
 import io.muster.agent.script.LogScript;
 import io.muster.config.Settings;
 import io.muster.log.v1.BrokerState;

@@ -4,6 +4,9 @@ import static io.muster.agent.core.AgentRig.ME;
 import static io.muster.agent.core.AgentRig.MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.agent.core.port.AgentState;
+import io.muster.agent.core.port.CallbackKind;
+import io.muster.agent.core.port.ReleaseOutcome;
 import io.muster.agent.script.LogScript;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;

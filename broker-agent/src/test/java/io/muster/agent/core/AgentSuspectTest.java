@@ -1,11 +1,13 @@
 package io.muster.agent.core;
 
 import static io.muster.agent.core.AgentRig.ME;
-import static io.muster.agent.core.CallbackKind.LEAD;
-import static io.muster.agent.core.CallbackKind.RELEASE;
+import static io.muster.agent.core.port.CallbackKind.LEAD;
+import static io.muster.agent.core.port.CallbackKind.RELEASE;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.agent.core.port.Callback;
+import io.muster.agent.core.port.OwnershipHandle;
 import io.muster.log.v1.Record;
 import io.muster.log.v1.StateKind;
 import io.muster.log.v1.SuspectRecord;

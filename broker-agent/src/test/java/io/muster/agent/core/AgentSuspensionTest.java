@@ -8,6 +8,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.muster.agent.NotOwnerException;
 import io.muster.agent.Ownership;
+import io.muster.agent.core.port.AgentState;
+import io.muster.agent.core.port.CallbackKind;
 import io.muster.config.BrokerKeys;
 import io.muster.config.Settings;
 import io.muster.log.v1.BrokerState;

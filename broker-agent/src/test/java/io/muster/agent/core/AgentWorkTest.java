@@ -2,13 +2,15 @@ package io.muster.agent.core;
 
 import static io.muster.agent.core.AgentRig.ME;
 import static io.muster.agent.core.AgentRig.MS;
-import static io.muster.agent.core.CallbackKind.DROP;
-import static io.muster.agent.core.CallbackKind.LEAD;
-import static io.muster.agent.core.CallbackKind.PREPARE;
-import static io.muster.agent.core.CallbackKind.RELEASE;
+import static io.muster.agent.core.port.CallbackKind.DROP;
+import static io.muster.agent.core.port.CallbackKind.LEAD;
+import static io.muster.agent.core.port.CallbackKind.PREPARE;
+import static io.muster.agent.core.port.CallbackKind.RELEASE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.agent.Ownership;
+import io.muster.agent.core.port.Callback;
+import io.muster.agent.core.port.ReleaseOutcome;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.PartitionState;
 import io.muster.rpc.v1.Heartbeat;

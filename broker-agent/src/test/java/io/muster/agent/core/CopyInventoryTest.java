@@ -4,6 +4,8 @@ import static io.muster.metadata.image.PartitionState.NONE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.agent.Partition;
+import io.muster.agent.core.base.LocalData;
+import io.muster.agent.core.port.CallbackKind;
 import io.muster.config.Settings;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;

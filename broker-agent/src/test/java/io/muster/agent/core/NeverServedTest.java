@@ -2,6 +2,8 @@ package io.muster.agent.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.agent.core.port.CallbackKind;
+import io.muster.agent.core.port.OwnershipHandle;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.PartitionState;
 import io.muster.rpc.v1.NeverServed;

@@ -2,6 +2,7 @@ package io.muster.agent.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.agent.core.port.AgentState;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

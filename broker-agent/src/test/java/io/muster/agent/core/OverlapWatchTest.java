@@ -3,6 +3,7 @@ package io.muster.agent.core;
 import static io.muster.agent.core.AgentRig.ME;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.agent.core.port.CallbackKind;
 import io.muster.log.v1.BrokerState;
 import io.muster.log.v1.OwnershipMode;
 import io.muster.metadata.image.PartitionState;

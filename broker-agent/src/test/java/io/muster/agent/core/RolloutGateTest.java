@@ -3,6 +3,7 @@ package io.muster.agent.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.agent.RetryLater;
+import io.muster.agent.core.port.OwnershipHandle;
 import io.muster.log.v1.CordonRecord;
 import io.muster.log.v1.Record;
 import io.muster.log.v1.StateKind;

@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.agent.Follower;
 import io.muster.agent.RetryLater;
+import io.muster.agent.core.port.Callback;
+import io.muster.agent.core.port.CallbackKind;
+import io.muster.agent.core.port.OwnershipHandle;
+import io.muster.agent.core.port.PreparationHandle;
 import io.muster.config.BrokerKeys;
 import io.muster.config.Settings;
 import io.muster.log.v1.BrokerState;

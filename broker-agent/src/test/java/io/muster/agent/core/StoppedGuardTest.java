@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.muster.agent.NotOwnerException;
 import io.muster.agent.Ownership;
+import io.muster.agent.core.lease.SuspendAwareClock;
 import io.muster.config.BrokerKeys;
 import io.muster.config.Settings;
 import io.muster.task.Threads;

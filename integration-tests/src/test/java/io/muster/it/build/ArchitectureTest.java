@@ -4,6 +4,7 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPac
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.base.DescribedPredicate;
@@ -53,7 +54,7 @@ class ArchitectureTest {
         "io.muster.controller.loop..",
         "io.muster.controller.session..",
         "io.muster.controller.submit..",
-        "io.muster.agent.core"
+        "io.muster.agent.core.."
     };
 
     private static final DescribedPredicate<JavaClass> ARE_PURE = resideInAnyPackage(PURE)
@@ -172,6 +173,34 @@ class ArchitectureTest {
             .resideInAPackage("io.muster.agent..")
             .should()
             .dependOnClassesThat(resideInAnyPackage("io.muster.controller..", "io.muster.node.."));
+
+    /** A new package must take its place in this order. */
+    @ArchTest
+    static final ArchRule THE_AGENT_CORE_POINTS_DOWN = layeredArchitecture()
+            .consideringOnlyDependenciesInLayers()
+            .layer("base")
+            .definedBy("io.muster.agent.core.base")
+            .layer("lease")
+            .definedBy("io.muster.agent.core.lease")
+            .layer("readyset")
+            .definedBy("io.muster.agent.core.readyset")
+            .layer("port")
+            .definedBy("io.muster.agent.core.port")
+            .layer("session")
+            .definedBy("io.muster.agent.core.session")
+            .layer("core")
+            .definedBy("io.muster.agent.core")
+            .whereLayer("base")
+            .mayNotAccessAnyLayer()
+            .whereLayer("lease")
+            .mayOnlyAccessLayers("base")
+            .whereLayer("readyset")
+            .mayOnlyAccessLayers("base", "lease")
+            .whereLayer("port")
+            .mayOnlyAccessLayers("base", "lease", "readyset")
+            .whereLayer("session")
+            .mayOnlyAccessLayers("base", "lease", "readyset", "port")
+            .ensureAllClassesAreContainedInArchitectureIgnoring(resideOutsideOfPackage("io.muster.agent.core.."));
 
     @ArchTest
     static final ArchRule A_BROKER_LOADS_NO_LOG_OF_ITS_OWN = noClasses()

@@ -6,7 +6,7 @@ import io.muster.agent.Ownership.Hold;
 import io.muster.agent.Partition;
 import io.muster.agent.ReadySet;
 import io.muster.agent.ResourceDetails;
-import io.muster.agent.core.CheckpointHandle;
+import io.muster.agent.core.port.CheckpointHandle;
 import io.muster.task.Waits;
 import java.time.Duration;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.muster.testkit;
 
 import io.muster.agent.Partition;
-import io.muster.agent.core.LocalData;
+import io.muster.agent.core.base.LocalData;
 import io.muster.routes.Routes;
 import io.muster.testkit.sim.work.SimHost;
 import io.muster.testkit.sim.world.SimProcess.Turn;

@@ -2,7 +2,7 @@ package io.muster.testkit.invariant;
 
 import io.muster.agent.Ownership;
 import io.muster.agent.Partition;
-import io.muster.agent.core.OwnershipHandle;
+import io.muster.agent.core.port.OwnershipHandle;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.OwnershipMode;
 import io.muster.metadata.image.Applied;

@@ -1,6 +1,6 @@
 package io.muster.testkit.sim.nemesis;
 
-import io.muster.agent.core.AgentState;
+import io.muster.agent.core.port.AgentState;
 import io.muster.client.status.BrokerHealth;
 import io.muster.client.status.RolloutGates;
 import io.muster.controller.decide.DecisionContext;

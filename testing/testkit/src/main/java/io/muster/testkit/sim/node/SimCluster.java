@@ -1,10 +1,10 @@
 package io.muster.testkit.sim.node;
 
 import io.muster.agent.Partition;
-import io.muster.agent.core.AgentSettings;
-import io.muster.agent.core.AgentSettingsBuilder;
-import io.muster.agent.core.LogMemory;
-import io.muster.agent.core.UnfinishedLead;
+import io.muster.agent.core.base.AgentSettings;
+import io.muster.agent.core.base.AgentSettingsBuilder;
+import io.muster.agent.core.base.LogMemory;
+import io.muster.agent.core.base.UnfinishedLead;
 import io.muster.config.BrokerKeys;
 import io.muster.config.Settings;
 import io.muster.controller.placement.RecentFailures;

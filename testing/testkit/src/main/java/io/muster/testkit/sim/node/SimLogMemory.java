@@ -1,6 +1,6 @@
 package io.muster.testkit.sim.node;
 
-import io.muster.agent.core.LogMemory;
+import io.muster.agent.core.base.LogMemory;
 import io.muster.testkit.sim.world.SimDisk;
 import java.util.OptionalLong;
 

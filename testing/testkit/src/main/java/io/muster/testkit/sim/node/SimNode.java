@@ -1,6 +1,6 @@
 package io.muster.testkit.sim.node;
 
-import io.muster.agent.core.UnfinishedLead;
+import io.muster.agent.core.base.UnfinishedLead;
 import io.muster.config.Settings;
 import io.muster.testkit.sim.world.SimMachine;
 import java.util.LinkedHashSet;

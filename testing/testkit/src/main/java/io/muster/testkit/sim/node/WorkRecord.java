@@ -1,8 +1,8 @@
 package io.muster.testkit.sim.node;
 
 import io.muster.agent.Ownership;
-import io.muster.agent.core.Callback;
-import io.muster.agent.core.CallbackKind;
+import io.muster.agent.core.port.Callback;
+import io.muster.agent.core.port.CallbackKind;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;

@@ -1,7 +1,7 @@
 package io.muster.testkit.sim.run;
 
 import io.muster.agent.Ownership;
-import io.muster.agent.core.AgentState;
+import io.muster.agent.core.port.AgentState;
 import io.muster.config.BrokerKeys;
 import io.muster.controller.decide.handover.MoveLeader;
 import io.muster.metadata.image.MetadataImage;

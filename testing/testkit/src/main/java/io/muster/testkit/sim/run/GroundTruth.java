@@ -4,8 +4,8 @@ import static io.muster.metadata.image.PartitionState.NONE;
 
 import io.muster.agent.Ownership;
 import io.muster.agent.Partition;
-import io.muster.agent.core.Callback;
-import io.muster.agent.core.PreparationHandle;
+import io.muster.agent.core.port.Callback;
+import io.muster.agent.core.port.PreparationHandle;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;

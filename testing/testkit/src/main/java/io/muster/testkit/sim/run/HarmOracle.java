@@ -2,8 +2,8 @@ package io.muster.testkit.sim.run;
 
 import static io.muster.metadata.image.PartitionState.NONE;
 
-import io.muster.agent.core.Callback;
-import io.muster.agent.core.CallbackKind;
+import io.muster.agent.core.port.Callback;
+import io.muster.agent.core.port.CallbackKind;
 import io.muster.config.BrokerKeys;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.OwnershipMode;

@@ -2,7 +2,7 @@ package io.muster.testkit.sim.run;
 
 import static io.muster.testkit.sim.run.GroundTruth.SECOND;
 
-import io.muster.agent.core.CallbackKind;
+import io.muster.agent.core.port.CallbackKind;
 import io.muster.log.v1.FailurePolicy;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.resource.Resource;

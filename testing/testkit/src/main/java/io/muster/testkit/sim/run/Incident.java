@@ -1,6 +1,6 @@
 package io.muster.testkit.sim.run;
 
-import io.muster.agent.core.CallbackKind;
+import io.muster.agent.core.port.CallbackKind;
 import org.jspecify.annotations.Nullable;
 
 /** What happens to a converged cluster at the end of a run, when no operator is left. {@link HealingTrial} injects it. */

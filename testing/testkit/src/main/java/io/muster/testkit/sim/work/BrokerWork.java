@@ -2,11 +2,11 @@ package io.muster.testkit.sim.work;
 
 import io.muster.agent.Ownership;
 import io.muster.agent.Partition;
-import io.muster.agent.core.Callback;
-import io.muster.agent.core.CallbackKind;
-import io.muster.agent.core.LocalData;
-import io.muster.agent.core.PreparationHandle;
-import io.muster.agent.core.ReleaseOutcome;
+import io.muster.agent.core.base.LocalData;
+import io.muster.agent.core.port.Callback;
+import io.muster.agent.core.port.CallbackKind;
+import io.muster.agent.core.port.PreparationHandle;
+import io.muster.agent.core.port.ReleaseOutcome;
 import java.io.IOException;
 import java.util.SplittableRandom;
 import java.util.concurrent.CancellationException;
@@ -78,10 +78,10 @@ public abstract class BrokerWork {
         return faults.isThrowing() ? ns : Math.min(ns, host.releaseNs() / 2);
     }
 
-    /** See {@link io.muster.agent.core.AgentOutputs#isImplemented}. */
+    /** See {@link io.muster.agent.core.port.AgentOutputs#isImplemented}. */
     public abstract boolean isImplemented(CallbackKind kind, Partition partition);
 
-    /** See {@link io.muster.agent.core.AgentOutputs#skipPrepare}. */
+    /** See {@link io.muster.agent.core.port.AgentOutputs#skipPrepare}. */
     public boolean skipPrepare(Partition partition) {
         return false;
     }

@@ -1,7 +1,7 @@
 package io.muster.testkit.sim.work;
 
 import io.muster.agent.Partition;
-import io.muster.agent.core.CallbackKind;
+import io.muster.agent.core.port.CallbackKind;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

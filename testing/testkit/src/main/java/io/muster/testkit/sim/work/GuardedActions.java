@@ -1,7 +1,7 @@
 package io.muster.testkit.sim.work;
 
 import io.muster.agent.Ownership;
-import io.muster.agent.core.OwnershipHandle;
+import io.muster.agent.core.port.OwnershipHandle;
 import java.util.HashSet;
 import java.util.Set;
 

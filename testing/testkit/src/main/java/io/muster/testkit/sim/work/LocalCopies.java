@@ -4,8 +4,8 @@ import static io.muster.metadata.image.PartitionState.NONE;
 
 import io.muster.agent.Ownership;
 import io.muster.agent.Partition;
-import io.muster.agent.core.Callback;
-import io.muster.agent.core.CallbackKind;
+import io.muster.agent.core.port.Callback;
+import io.muster.agent.core.port.CallbackKind;
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;

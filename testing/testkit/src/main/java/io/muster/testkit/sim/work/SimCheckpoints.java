@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.muster.agent.NotOwnerException;
 import io.muster.agent.Ownership;
 import io.muster.agent.Partition;
-import io.muster.agent.core.ReleaseOutcome;
+import io.muster.agent.core.port.ReleaseOutcome;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.log.v1.CheckpointsRecord;

@@ -1,7 +1,7 @@
 package io.muster.testkit.sim.work;
 
 import io.muster.agent.Partition;
-import io.muster.agent.core.CreatedFiles;
+import io.muster.agent.core.base.CreatedFiles;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Set;

@@ -3,8 +3,8 @@ package io.muster.testkit.sim.work;
 import static io.muster.metadata.image.PartitionState.NONE;
 
 import io.muster.agent.Partition;
-import io.muster.agent.core.CreatedFiles;
-import io.muster.agent.core.LocalData;
+import io.muster.agent.core.base.CreatedFiles;
+import io.muster.agent.core.base.LocalData;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.Applied;

@@ -1,6 +1,6 @@
 package io.muster.testkit.sim.work;
 
-import io.muster.agent.core.LocalData;
+import io.muster.agent.core.base.LocalData;
 import io.muster.routes.Routes;
 import io.muster.testkit.sim.world.SimProcess;
 import io.muster.testkit.sim.world.SimWorld;

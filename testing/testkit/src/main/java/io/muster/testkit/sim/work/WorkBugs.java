@@ -2,7 +2,7 @@ package io.muster.testkit.sim.work;
 
 import io.muster.agent.Ownership;
 import io.muster.agent.ReplicationTracker;
-import io.muster.agent.core.LocalData;
+import io.muster.agent.core.base.LocalData;
 
 /** Hooks with which a test adds a bug to owners and their storage. By default there are no bugs. */
 public interface WorkBugs {

@@ -2,8 +2,8 @@ package io.muster.testkit.sim.work;
 
 import io.muster.agent.Ownership;
 import io.muster.agent.Partition;
-import io.muster.agent.core.Callback;
-import io.muster.agent.core.UnfinishedLead;
+import io.muster.agent.core.base.UnfinishedLead;
+import io.muster.agent.core.port.Callback;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.testkit.sim.world.SimProcess;
 import java.util.List;

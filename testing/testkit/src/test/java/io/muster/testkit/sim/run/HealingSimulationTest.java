@@ -5,7 +5,7 @@ import static io.muster.testkit.sim.run.OracleSimulationTest.heartbeats;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.muster.agent.core.LocalData;
+import io.muster.agent.core.base.LocalData;
 import io.muster.controller.decide.Command;
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;

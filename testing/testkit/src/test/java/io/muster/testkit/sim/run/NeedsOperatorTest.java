@@ -2,7 +2,7 @@ package io.muster.testkit.sim.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.muster.agent.core.CallbackKind;
+import io.muster.agent.core.port.CallbackKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.muster.testkit.sim.run;
 
-import io.muster.agent.core.LocalData;
+import io.muster.agent.core.base.LocalData;
 import io.muster.controller.decide.Command;
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;

@@ -1,0 +1,450 @@
+package io.muster.agent.core.port;
+
+import io.muster.agent.NotOwnerException;
+import io.muster.agent.Ownership;
+import io.muster.agent.Ownership.Hold;
+import io.muster.agent.Partition;
+import io.muster.agent.ReadySet;
+import io.muster.agent.ResourceDetails;
+import io.muster.agent.core.base.ApplicationText;
+import io.muster.agent.core.lease.Lease;
+import io.muster.agent.core.lease.Tenure;
+import io.muster.agent.core.readyset.ReadySetHandle;
+import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.resource.Resource;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An ownership within one {@link Tenure}. Thread-safe; guards take no lock unless an optional move has asked for the partition ({@link HandOverGate}).
+ *
+ * <p>Why nothing slips through: an action first counts itself in and only then looks at the closed bit, in the same word of
+ * its {@link ActionCounter}, and at the lease. So whoever closes either sees the action in the count and waits for it, or the action sees the
+ * closed bit and does not start. Once closed and at zero it stays so: later entrants count in and out without starting.
+ *
+ * <p>Closing it also binds it to the lease of that moment. A later lease of the tenure does not cover its actions, because the partition
+ * may have gone to another broker between the two. A planned hand-over binds it in the same way before it is closed.
+ */
+public final class OwnershipHandle implements Ownership {
+
+    /** How far ahead {@link #validUntilNanos} is while no lease limits the ownership. */
+    private static final long UNLIMITED_NS = Duration.ofDays(1).toNanos();
+
+    private final Partition partition;
+    private final long epoch;
+    private volatile Tenure tenure;
+    private final Host host;
+    private final ActionCounter actions = new ActionCounter();
+
+    private final AtomicBoolean isWatched = new AtomicBoolean();
+    private volatile boolean isInPlannedHandOver;
+    /** The ownership that counts the running actions of this one as one of its own. */
+    private final AtomicReference<@Nullable OwnershipHandle> successor = new AtomicReference<>();
+
+    /** Set before the closed bit. */
+    private volatile @Nullable Lease lastLease;
+
+    private volatile boolean outlivesLease;
+    private volatile @Nullable String givenUpFor;
+    private volatile double load = Double.NaN;
+    private volatile @Nullable ReadySetHandle readySet;
+    private volatile @Nullable CheckpointHandle checkpoints;
+    /** Null until an optional move asks for the partition. */
+    private volatile @Nullable HandOverGate gate;
+
+    /** The agent that the ownership belongs to. Its methods are called from any thread. */
+    public interface Host {
+        /** The id of this broker. */
+        int nodeId();
+
+        /** The newest image. */
+        MetadataImage image();
+
+        /** The application has given the ownership up or wants its ready set changed or a checkpoint saved, it can be handed over now, or it is closed and nothing will ever run under it again. */
+        void changed(OwnershipHandle ownership);
+
+        /** The application has reported a load for the first time. */
+        void reportsLoad(OwnershipHandle ownership);
+
+        /** A guarded action has begun, and the ownership is not watched yet. */
+        void acts(OwnershipHandle ownership);
+
+        /** See {@link OwnershipHandle#jobEnded}. */
+        void jobEnded(OwnershipHandle ownership, @Nullable String failure);
+    }
+
+    public OwnershipHandle(Partition partition, long epoch, Tenure tenure, Host host) {
+        this.partition = partition;
+        this.epoch = epoch;
+        this.tenure = tenure;
+        this.host = host;
+    }
+
+    @Override
+    public Partition partition() {
+        return partition;
+    }
+
+    @Override
+    public int nodeId() {
+        return host.nodeId();
+    }
+
+    @Override
+    public ResourceDetails resource() {
+        Resource resource = host.image().resource(partition.resourceId()).orElse(null);
+        return resource == null
+                ? new ResourceDetails(partition.resource(), 0, 0, false, Map.of(), Map.of())
+                : new ResourceDetails(
+                        resource.name(),
+                        resource.planned(),
+                        resource.replicationFactor(),
+                        resource.isDurable(),
+                        resource.requiredTags(),
+                        resource.policy().properties());
+    }
+
+    @Override
+    public long epoch() {
+        return epoch;
+    }
+
+    @Override
+    public long validUntilNanos() {
+        return outlivesLease && lastLease == null ? lease().nanoTimeIn(UNLIMITED_NS) : lease().untilNanoTime();
+    }
+
+    @Override
+    public boolean isValid() {
+        boolean isLeased = outlivesLease || tenure.holds();
+        Lease last = lastLease; // second: if the tenure has a later lease, this one is already set
+        return (last == null ? isLeased : last.holds()) && !isClosed();
+    }
+
+    @Override
+    public boolean isSuspended() {
+        return !outlivesLease && !tenure.holds() && !tenure.isOver() && lastLease == null;
+    }
+
+    @Override
+    public boolean awaitValid(Duration timeout) throws InterruptedException {
+        if (isValid()) {
+            return true;
+        }
+        tenure.await(this::isSuspended, TimeUnit.NANOSECONDS.convert(timeout));
+        return isValid();
+    }
+
+    /** True while no other broker can have been granted a leased partition, even if this handle is closed. */
+    private boolean isCovered() {
+        return isValid() || lease().holds();
+    }
+
+    @Override
+    public <T> T guard(Callable<T> action) throws Exception {
+        long counted = actions.unit();
+        ActionPattern.Action observed = begin(counted, false);
+        try {
+            return action.call();
+        } finally {
+            end(counted, false, observed);
+        }
+    }
+
+    @Override
+    public <T> T guardAndConfirm(Callable<T> action) throws Exception {
+        return guard(() -> {
+            T result = action.call();
+            if (!isCovered()) {
+                throw new NotOwnerException(this, "the lease or the release timeout expired during the action");
+            }
+            return result;
+        });
+    }
+
+    @Override
+    public Hold hold() {
+        long counted = actions.unit();
+        ActionPattern.Action observed = begin(counted, true);
+        AtomicBoolean isOpen = new AtomicBoolean(true);
+        return () -> {
+            if (isOpen.getAndSet(false)) {
+                end(counted, true, observed);
+            }
+        };
+    }
+
+    @Override
+    public void giveUp(String reason) {
+        if (!isClosed() && !hasExpired()) {
+            givenUpFor = ApplicationText.line(reason);
+            close();
+            host.changed(this);
+        }
+    }
+
+    @Override
+    public ReadySet readySet() {
+        ReadySet kept = readySet;
+        return kept == null ? Ownership.super.readySet() : kept;
+    }
+
+    /** Before {@code lead}, for a replicated resource. */
+    public void keep(ReadySetHandle kept) {
+        readySet = kept;
+    }
+
+    public @Nullable ReadySetHandle keptReadySet() {
+        return readySet;
+    }
+
+    @Override
+    public Optional<byte[]> checkpoint() {
+        return checkpoints().read();
+    }
+
+    @Override
+    public CompletionStage<Void> saveCheckpoint(byte[] value) {
+        return checkpoints().save(this, value, () -> host.changed(this));
+    }
+
+    /** Before {@code lead}. */
+    public void keep(CheckpointHandle kept) {
+        checkpoints = kept;
+    }
+
+    public CheckpointHandle checkpoints() {
+        return Objects.requireNonNull(checkpoints);
+    }
+
+    /** True if it can never be valid again, and no hand-over waits for it under a lease. */
+    public boolean isLost() {
+        return isClosed() ? !lease().holds() : hasExpired();
+    }
+
+    /** Why the application has given it up; null if it has not. */
+    public @Nullable String givenUpFor() {
+        return givenUpFor;
+    }
+
+    @Override
+    public void reportLoad(double newLoad) {
+        if (!(newLoad >= 0) || Double.isInfinite(newLoad)) {
+            throw new IllegalArgumentException(
+                    "the load of " + partition + " is " + newLoad + "; report 0 or more, where 1 is normal");
+        }
+        boolean isFirst = Double.isNaN(load);
+        load = newLoad;
+        if (isFirst) {
+            host.reportsLoad(this);
+        }
+    }
+
+    /** A run of its periodic job has ended; {@code failure} is null if it succeeded. */
+    public void jobEnded(@Nullable String failure) {
+        host.jobEnded(this, failure);
+    }
+
+    /** What the application has said last; not a number if nothing. */
+    public double load() {
+        return load;
+    }
+
+    /**
+     * A guarded action begins; {@link #end} must follow with the result, from any thread.
+     *
+     * @throws NotOwnerException if it may not begin; then {@link #end} must not be called
+     */
+    private ActionPattern.@Nullable Action begin(long counted, boolean isHold) {
+        HandOverGate asked = gate;
+        ActionPattern.Action observed = null;
+        if (asked == null || !asked.isAsked()) {
+            actions.add(counted);
+        } else {
+            observed = asked.enter(counted, isHold);
+            if (observed == null) {
+                throw new NotOwnerException(this, "it was released");
+            }
+        }
+        String refusal = isClosed() ? "it was released" : isCovered() ? "" : "the lease has expired";
+        if (!refusal.isEmpty()) {
+            end(counted, isHold, observed);
+            throw new NotOwnerException(this, refusal);
+        }
+        if (!isWatched.get() && !isWatched.getAndSet(true)) {
+            host.acts(this);
+        }
+        return observed;
+    }
+
+    /** A guarded action has ended. */
+    private void end(long counted, boolean isHold, ActionPattern.@Nullable Action observed) {
+        HandOverGate asked = gate;
+        if (asked == null || !asked.isAsked() ? actions.remove(counted) : asked.leave(counted, isHold, observed)) {
+            host.changed(this);
+            releaseSuccessor();
+        }
+    }
+
+    /** The gate for a request of balancing; {@link Host#changed} announces an agreement. Only for the agent's thread. */
+    public HandOverGate gate(LongSupplier clock, boolean canDelay) {
+        HandOverGate asked = gate;
+        if (asked == null) {
+            asked = new HandOverGate(clock, actions, () -> host.changed(this), canDelay);
+            gate = asked;
+        }
+        return asked;
+    }
+
+    /** For a declared job: waits if the owner has just agreed to a hand-over, and returns false if the ownership is revoked. */
+    public boolean admitsJob() {
+        withGate(HandOverGate::awaitRevoke);
+        return !isInPlannedHandOver;
+    }
+
+    /** It is revoked, and stays valid for {@code beforeRelease}. */
+    public void beginFinishing() {
+        withGate(HandOverGate::revoked);
+    }
+
+    private void withGate(Consumer<HandOverGate> action) {
+        HandOverGate asked = gate;
+        if (asked != null) {
+            action.accept(asked);
+        }
+    }
+
+    /** True if a hold would wait now, because of an optional move. */
+    public boolean delaysActions() {
+        HandOverGate asked = gate;
+        return asked != null && asked.delays(true);
+    }
+
+    public ActionCounter actions() {
+        return actions;
+    }
+
+    /** This closed ownership's actions continue under {@code next}, so whatever waits for that one also waits for them. */
+    public void passActionsTo(OwnershipHandle next) {
+        next.actions.add(ActionCounter.ONE);
+        successor.set(next);
+        if (isDrained()) {
+            releaseSuccessor();
+        }
+    }
+
+    private void releaseSuccessor() {
+        OwnershipHandle next = successor.getAndSet(null);
+        if (next != null) {
+            next.end(ActionCounter.ONE, false, null);
+        }
+    }
+
+    /** Returns true if no action runs; the next one is then announced through {@link Host#acts}. */
+    public boolean unwatchIfIdle() {
+        isWatched.set(false);
+        return !hasActions() || isWatched.getAndSet(true);
+    }
+
+    /** True while a guarded action runs. */
+    public boolean hasActions() {
+        return actions.count() > 0;
+    }
+
+    /** True while a guarded action runs under a valid lease. Nobody else may own the partition then, even if this handle is closed. */
+    public boolean isActing() {
+        return hasActions() && lease().holds();
+    }
+
+    /** The image has revoked it while its work was running well. From now on, only the current lease makes it valid. */
+    public void beginPlannedHandOver() {
+        bindToLease();
+        isInPlannedHandOver = true;
+    }
+
+    /** A failure has overtaken the hand-over. */
+    public void endPlannedHandOver() {
+        isInPlannedHandOver = false;
+    }
+
+    /** True if it was revoked while its work was running well, and nothing failed while the hand-over waited for it. */
+    public boolean isInPlannedHandOver() {
+        return isInPlannedHandOver;
+    }
+
+    private synchronized void bindToLease() {
+        if (lastLease == null) {
+            lastLease = tenure.lease();
+        }
+    }
+
+    /** Refuses every new action; those that are running go on. Idempotent. */
+    public void close() {
+        bindToLease();
+        actions.close();
+        withGate(HandOverGate::closed);
+        tenure.signal();
+        ReadySetHandle kept = readySet;
+        if (kept != null) {
+            kept.close();
+        }
+    }
+
+    /** For a closed ownership: later renewals of the broker's lease no longer cover its actions. */
+    public void stopRenewals() {
+        lastLease = lease().withoutRenewals();
+    }
+
+    /** Whether it stays valid without a lease, as its resource says now. */
+    public void outliveLease(boolean outlives) {
+        if (outlives != outlivesLease) {
+            outlivesLease = outlives;
+            tenure.signal();
+        }
+    }
+
+    public boolean outlivesLease() {
+        return outlivesLease;
+    }
+
+    /** Continues in a later tenure; for an ownership that has outlived its own. */
+    public void moveTo(Tenure later) {
+        tenure = later;
+    }
+
+    /** True if the lack of a lease has ended it. */
+    public boolean hasExpired() {
+        return !outlivesLease && tenure.isOver();
+    }
+
+    public boolean isClosed() {
+        return actions.isClosed();
+    }
+
+    /** Closed, and no guarded action is in flight: nothing will ever run under this ownership again. */
+    public boolean isDrained() {
+        return actions.isDrained();
+    }
+
+    /** The lease that covers its actions. */
+    public Lease lease() {
+        Lease current = tenure.lease(); // first: if this is a later lease than the last, that one is already set
+        Lease last = lastLease;
+        return last == null ? current : last;
+    }
+
+    @Override
+    public String toString() {
+        return partition + "@" + epoch + (isClosed() ? " (closed)" : "");
+    }
+}

@@ -1,0 +1,104 @@
+package io.muster.agent.core.session;
+
+import io.muster.agent.core.base.Nanos;
+import io.muster.logging.SafeLogger;
+import io.muster.metadata.image.Applied;
+import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.broker.Broker;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the newest image that the feed delivered, and notices when the feed stops while the controller goes on. Not thread-safe, but for {@link #image}.
+ */
+public final class FeedIntake {
+    private static final SafeLogger LOG = SafeLogger.of(FeedIntake.class);
+
+    /** What a batch is to the image that is already here. */
+    public enum Step {
+        /** The image already contains it. */
+        KNOWN,
+        /** It is the next one. */
+        NEXT,
+        /** Batches in between are missing, so only the whole image tells what changed. */
+        GAP
+    }
+
+    private final int me;
+    private final FeedWatch watch;
+    /** Ownerships read it on other threads. */
+    private volatile MetadataImage image = MetadataImage.EMPTY;
+
+    /** This broker in the image. Cached, because every input of the agent needs it. */
+    private @Nullable Broker self;
+
+    public FeedIntake(int me, FeedWatch watch) {
+        this.me = me;
+        this.watch = watch;
+    }
+
+    /**
+     * The feed has loaded a whole image.
+     *
+     * @return false if it is older than the one here, and is ignored
+     */
+    public boolean replaced(MetadataImage loaded, long nowNs) {
+        watch.progress(loaded.nextOffset(), nowNs);
+        if (loaded.nextOffset() < image.nextOffset()) {
+            LOG.debug(
+                    "Broker {}: ignored an image at offset {} from the feed; the local image is newer, at offset {}",
+                    me,
+                    loaded.nextOffset(),
+                    image.nextOffset());
+            return false;
+        }
+        take(loaded);
+        return true;
+    }
+
+    /** The feed has applied a batch. */
+    public Step applied(Applied applied, long nowNs) {
+        MetadataImage after = applied.after();
+        watch.progress(after.nextOffset(), nowNs);
+        if (after.nextOffset() <= image.nextOffset()) {
+            return Step.KNOWN;
+        }
+        Step step = applied.before() == image ? Step.NEXT : Step.GAP;
+        take(after);
+        return step;
+    }
+
+    private void take(MetadataImage newest) {
+        image = newest;
+        self = newest.broker(me).orElse(null);
+    }
+
+    /** This broker in the newest image, at whatever epoch; null if it is not there. */
+    public @Nullable Broker self() {
+        return self;
+    }
+
+    /** The controller has committed everything below {@code offset}. */
+    public void committed(long offset, long nowNs) {
+        watch.committed(offset, nowNs);
+    }
+
+    /** True once each time the feed has stood still for too long. */
+    public boolean isStalled(long nowNs) {
+        return watch.isStalled(nowNs);
+    }
+
+    /** When {@link #isStalled} is to be asked next; {@link Nanos#NEVER} for never. */
+    public long deadlineNs() {
+        return watch.deadlineNs();
+    }
+
+    /** The newest image. */
+    public MetadataImage image() {
+        return image;
+    }
+
+    /** The controller's committed offset, as far as it is known here. */
+    public long committedOffset() {
+        return watch.committedOffset();
+    }
+}

@@ -1,0 +1,160 @@
+package io.muster.agent.core.session;
+
+import io.muster.agent.core.base.AgentSettings;
+import io.muster.agent.core.base.Nanos;
+import io.muster.agent.core.port.AgentOutputs;
+import io.muster.metadata.image.Generation;
+import io.muster.rpc.v1.LeasePromise;
+import io.muster.rpc.v1.LeaseRequest;
+import io.muster.rpc.v1.VoterSet;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Asks every voter to renew the lease, and finds the answers that form a majority (ADR 12, rules 5 to 7). Thread-safe.
+ *
+ * <p>Requests are sent outside the lock. Sending wakes an I/O thread, which often preempts the sender. If that thread then waited for the
+ * lock, it would delay the renewals of all members of the JVM.
+ */
+public final class LeaseRequests {
+    /** Limits the memory for requests that no majority answers. */
+    private static final int MAX_PENDING = 256;
+
+    /**
+     * A request that a majority has granted.
+     *
+     * @param offset the highest offset that these voters had applied
+     */
+    public record Renewal(long sentAtNs, long lengthNs, long offset) {}
+
+    /** @param answers by Raft id */
+    private record Pending(long sentAtNs, Map<String, LeasePromise> answers) {}
+
+    private final AgentOutputs outputs;
+    private final LeaseRequest.Builder request;
+    private final NavigableMap<Long, Pending> pending = new TreeMap<>();
+    private long logId;
+    private long lastSentNs = Nanos.NEVER;
+    private @Nullable Renewal newest;
+    private boolean isSending;
+
+    public LeaseRequests(AgentSettings settings, AgentOutputs outputs) {
+        this.outputs = outputs;
+        this.request = LeaseRequest.newBuilder().setBrokerId(settings.nodeId()).setIncarnation(settings.incarnation());
+    }
+
+    /** Starts over for another registration. Answers to earlier requests no longer count. */
+    public void start(long brokerEpoch, long registeredLogId, long nowNs) {
+        LeaseRequest first;
+        synchronized (this) {
+            request.setBrokerEpoch(brokerEpoch);
+            logId = registeredLogId;
+            pending.clear();
+            newest = null;
+            isSending = true;
+            first = nextRequest(nowNs);
+        }
+        outputs.requestLease(first);
+    }
+
+    public synchronized void stop() {
+        isSending = false;
+        pending.clear();
+    }
+
+    /** When the next request is due. The interval comes from the session, so it may be stale after the lease has changed. */
+    public synchronized long nextNs(long intervalNs) {
+        return isSending
+                ? lastSentNs + (newest == null ? intervalNs : Math.min(intervalNs, newest.lengthNs() / 2))
+                : Nanos.NEVER;
+    }
+
+    public void sendIfDue(long intervalNs, long nowNs) {
+        LeaseRequest due;
+        synchronized (this) {
+            if (nowNs < nextNs(intervalNs)) {
+                return;
+            }
+            due = nextRequest(nowNs);
+        }
+        outputs.requestLease(due);
+    }
+
+    private LeaseRequest nextRequest(long nowNs) {
+        request.setSequence(request.getSequence() + 1).clearLeaseAgeMs();
+        if (newest != null && nowNs - newest.sentAtNs() < newest.lengthNs()) {
+            request.setLeaseAgeMs((nowNs - newest.sentAtNs()) / 1_000_000);
+        }
+        if (pending.size() == MAX_PENDING) {
+            pending.pollFirstEntry();
+        }
+        pending.put(request.getSequence(), new Pending(nowNs, new HashMap<>()));
+        lastSentNs = nowNs;
+        return request.build();
+    }
+
+    /**
+     * Counts one voter's answer.
+     *
+     * @param generation the generation of the quorum that this broker follows
+     * @param onRenewal called if the answer completes a majority, before {@link #start} can invalidate it
+     */
+    public synchronized void count(LeasePromise answer, long generation, Consumer<Renewal> onRenewal) {
+        Pending asked = pending.get(answer.getSequence());
+        if (asked == null
+                || answer.getLeaseMs() <= 0
+                || answer.getVoterSetsCount() == 0
+                || answer.getLogId() != logId) {
+            return;
+        }
+        asked.answers().put(answer.getRaftId(), answer);
+        Collection<LeasePromise> group = largestGroup(asked.answers(), generation);
+        if (group.isEmpty()) {
+            return;
+        }
+        long leaseMs = Long.MAX_VALUE;
+        long offset = 0;
+        for (LeasePromise promise : group) {
+            leaseMs = Math.min(leaseMs, promise.getLeaseMs());
+            offset = Math.max(offset, promise.getAppliedOffset());
+        }
+        pending.headMap(answer.getSequence(), true).clear();
+        newest = new Renewal(asked.sentAtNs(), Nanos.ofMillis(leaseMs), offset);
+        onRenewal.accept(newest);
+    }
+
+    /** Drops answers until the rest include a majority of every voter set that any of them names. */
+    private static Collection<LeasePromise> largestGroup(Map<String, LeasePromise> answers, long generation) {
+        Map<String, LeasePromise> group = new HashMap<>(answers);
+        group.values().removeIf(answer -> Generation.of(answer.getAppliedOffset()) != generation);
+        boolean hasShrunk = true;
+        while (hasShrunk) {
+            hasShrunk = group.values().removeIf(answer -> !hasMajorities(answer, group.keySet()));
+        }
+        return group.values();
+    }
+
+    private static boolean hasMajorities(LeasePromise answer, Set<String> group) {
+        for (VoterSet voters : answer.getVoterSetsList()) {
+            int present = 0;
+            for (String raftId : voters.getRaftIdsList()) {
+                present += group.contains(raftId) ? 1 : 0;
+            }
+            if (2 * present <= voters.getRaftIdsCount()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** True if a majority has renewed a lease of this registration. */
+    public synchronized boolean wasRenewed() {
+        return newest != null;
+    }
+}
