@@ -31,7 +31,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiFunction;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -62,31 +61,18 @@ final class CarelessOperator implements Runnable {
     private final Random random;
     private final AdminClient client;
     private final RecordingClient changes;
-    private final BooleanSupplier mayBegin;
     private final Set<String> uncleanRequests = ConcurrentHashMap.newKeySet();
     private volatile boolean stopped;
-    private volatile boolean hasBegun;
 
-    /** @param mayBegin false while nodes may run an earlier version, which does not have the store */
     CarelessOperator(
-            long seed,
-            ProcessCluster cluster,
-            AdminClient client,
-            HistoryRecorder recorder,
-            List<String> defects,
-            BooleanSupplier mayBegin) {
+            long seed, ProcessCluster cluster, AdminClient client, HistoryRecorder recorder, List<String> defects) {
         this.cluster = cluster;
         this.random = new Random(seed * 37);
         this.client = client;
         this.changes = new RecordingClient("s" + seed + "-operator-", client, random, recorder, defects);
-        this.mayBegin = mayBegin;
     }
 
-    /** Creates the durable resources, unless they exist or it is too early. */
-    void beginIfPossible() {
-        if (hasBegun || !mayBegin.getAsBoolean()) {
-            return;
-        }
+    void createDurableResources() {
         for (Durable resource : RESOURCES) {
             cluster.create(CreateResourceRequest.newBuilder()
                     .setName(resource.name())
@@ -95,7 +81,6 @@ final class CarelessOperator implements Runnable {
                     .setStateKind(StateKind.STATE_DURABLE)
                     .setFailures(FailurePolicy.newBuilder().setReplacementDelayMs(REPLACEMENT_DELAY.toMillis())));
         }
-        hasBegun = true;
     }
 
     /** The ids of its requests for unclean elections, whatever their outcome. */
@@ -110,10 +95,7 @@ final class CarelessOperator implements Runnable {
     @Override
     public void run() {
         while (!stopped) {
-            beginIfPossible();
-            if (hasBegun) {
-                act(random.nextInt(100));
-            }
+            act(random.nextInt(100));
             LockSupport.parkNanos(PACE.toNanos());
         }
     }
@@ -157,9 +139,6 @@ final class CarelessOperator implements Runnable {
      * repaired without help. Returns true if nothing was left to do.
      */
     boolean cleanUp() {
-        if (!hasBegun) {
-            return true;
-        }
         return !List.of(resumeAll(), cancelOperations(), uncordonAll(), electWhereNoReplicaIsReady())
                 .contains(false);
     }

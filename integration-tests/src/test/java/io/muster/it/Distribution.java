@@ -47,7 +47,12 @@ final class Distribution {
 
     /** Its jars, in the order of the launcher. */
     static String classPath() {
-        return libraryFiles(".jar").stream().map(Path::toString).sorted().collect(Collectors.joining(":"));
+        return classPath(HOME);
+    }
+
+    /** The jars of any distribution. */
+    static String classPath(Path home) {
+        return libraryFiles(home, ".jar").stream().map(Path::toString).sorted().collect(Collectors.joining(":"));
     }
 
     /** An archive of loaded classes that the launcher has made since the jars were built. It shortens the start of a JVM. */
@@ -63,7 +68,11 @@ final class Distribution {
 
     /** The files in {@code lib} whose names end with {@code suffix}. */
     static List<Path> libraryFiles(String suffix) {
-        try (Stream<Path> files = Files.list(HOME.resolve("lib"))) {
+        return libraryFiles(HOME, suffix);
+    }
+
+    private static List<Path> libraryFiles(Path home, String suffix) {
+        try (Stream<Path> files = Files.list(home.resolve("lib"))) {
             return files.filter(file -> file.toString().endsWith(suffix)).toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);

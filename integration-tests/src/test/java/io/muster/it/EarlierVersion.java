@@ -22,9 +22,10 @@ public enum EarlierVersion {
     LEVEL_2("67b1080afe1d8045a99d549023d3fdd9ce33521f", 2),
     LEVEL_5("c770419e03510b3594a1277233517fa1f2630031", 5),
     LEVEL_6("7072b79ba146b115368c95d66bea948c8fc702d0", 6),
-    LEVEL_7("0c7de5a68dc992cb0ffbf03d45cc5894eea1b69b", 7);
+    LEVEL_7("9dc28271928aca53cb9a91e497188a0d847ff45f", 7);
 
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+    private static final String NO_HISTORY = "the git history does not contain the earlier release";
     private static final int GIT_SECONDS = 60;
     private static final int BUILD_SECONDS = 1_200;
 
@@ -36,6 +37,11 @@ public enum EarlierVersion {
         this.formatLevel = formatLevel;
     }
 
+    /** The release that precedes this build. */
+    public static EarlierVersion last() {
+        return values()[values().length - 1];
+    }
+
     /** The newest format level that it reads. */
     public int formatLevel() {
         return formatLevel;
@@ -44,8 +50,27 @@ public enum EarlierVersion {
     /** Its distribution. Skips the running test if that is not available. */
     public Path distributionOrSkip() throws IOException, InterruptedException {
         Optional<Path> home = distribution();
-        Skip.unless(home.isPresent(), "the git history does not contain the earlier release");
+        Skip.unless(home.isPresent(), NO_HISTORY);
         return home.orElseThrow();
+    }
+
+    /** Writes its source tree to {@code dir}, and returns that. Skips the running test if it is not available. */
+    public Path sourceOrSkip(Path dir) throws IOException, InterruptedException {
+        Path log = Files.createDirectories(dir).resolve("export.log");
+        Skip.unless(isInHistory(log), NO_HISTORY);
+        export(dir, log);
+        return dir;
+    }
+
+    private boolean isInHistory(Path log) throws IOException, InterruptedException {
+        return Files.exists(ROOT.resolve(".git"))
+                && run(GIT_SECONDS, log, ROOT, List.of("git", "cat-file", "-e", commit));
+    }
+
+    private void export(Path source, Path log) throws IOException, InterruptedException {
+        Path archive = source.resolve("source.tar");
+        require(run(GIT_SECONDS, log, ROOT, List.of("git", "archive", "-o", archive.toString(), commit)), log);
+        require(run(GIT_SECONDS, log, source, List.of("tar", "-xf", archive.toString())), log);
     }
 
     /** Its distribution; empty if it is neither cached nor in the history, as in a shallow clone or a source archive. */
@@ -58,8 +83,7 @@ public enum EarlierVersion {
                 FileLock unused = lock.lock()) {
             if (!Files.isDirectory(home)) {
                 Path log = cache.resolve("build.log");
-                if (!Files.exists(ROOT.resolve(".git"))
-                        || !run(GIT_SECONDS, log, ROOT, List.of("git", "cat-file", "-e", commit))) {
+                if (!isInHistory(log)) {
                     return Optional.empty();
                 }
                 Path source = Files.createTempDirectory(cache, "source");
@@ -85,9 +109,7 @@ public enum EarlierVersion {
 
     /** Builds only the distribution's directory, and returns it. The commit's checks ran when it was new. */
     private Path build(Path source, Path log) throws IOException, InterruptedException {
-        Path archive = source.resolve("source.tar");
-        require(run(GIT_SECONDS, log, ROOT, List.of("git", "archive", "-o", archive.toString(), commit)), log);
-        require(run(GIT_SECONDS, log, source, List.of("tar", "-xf", archive.toString())), log);
+        export(source, log);
         if (this == LEVEL_2) { // it has no launcher profile
             replace(source.resolve("pom.xml"), "<arg>-Xplugin:ErrorProne.*</arg>", "<arg>-proc:none</arg>");
             replace(source.resolve("cli/pom.xml"), "<descriptor>src/assembly/archive.xml</descriptor>", "");

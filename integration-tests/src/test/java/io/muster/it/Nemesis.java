@@ -136,11 +136,6 @@ final class Nemesis {
         return cannotReject;
     }
 
-    /** True while nodes may run an earlier version. */
-    boolean changesVersions() {
-        return maintenance.changesVersions();
-    }
-
     VoterChanges voterChanges() {
         return voterChanges;
     }

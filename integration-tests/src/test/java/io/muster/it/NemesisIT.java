@@ -63,7 +63,7 @@ import org.junit.jupiter.api.io.TempDir;
  * last fault has healed the cluster must converge without help; then the histories are judged against the log on the voters' disks.
  *
  * <p>{@code -Dmuster.nemesis.seed=} selects other harm (an even seed adds a grace period), {@code -Dmuster.nemesis.seconds=} does
- * more of it; {@code -Dmuster.nemesis.upgrade=true} starts on the release of format level 5, and upgrades during the first half
+ * more of it; {@code -Dmuster.nemesis.upgrade=true} starts on the last release, and upgrades during the first half
  * of the run. A failed run keeps its directory, with the logs of the nodes.
  */
 @Tag("nemesis")
@@ -102,7 +102,7 @@ class NemesisIT {
         String impossible = NetworkLab.impossible().orElse("");
         Skip.unless(impossible.isEmpty(), impossible);
         System.out.println("nemesis: seed " + seed + "; again with -Dmuster.nemesis.seed=" + seed);
-        Optional<Path> earlier = upgrades ? Optional.of(EarlierVersion.LEVEL_5.distributionOrSkip()) : Optional.empty();
+        Optional<Path> earlier = upgrades ? Optional.of(EarlierVersion.last().distributionOrSkip()) : Optional.empty();
         try (NetworkLab lab = NetworkLab.create(BROKERS)) {
             run(lab, earlier);
         } finally {
@@ -130,12 +130,7 @@ class NemesisIT {
             }
             boolean passed = false;
             try (AdminClient client = new AdminClient(cluster.voters(), cluster.connecting(), new Random(seed))) {
-                run(
-                        cluster,
-                        sink,
-                        nemesis,
-                        new CarelessOperator(
-                                seed, cluster, client, recorder, defects, () -> !nemesis.changesVersions()));
+                run(cluster, sink, nemesis, new CarelessOperator(seed, cluster, client, recorder, defects));
                 passed = true;
             } finally {
                 if (!passed || Boolean.getBoolean("muster.nemesis.diary")) {
@@ -197,7 +192,7 @@ class NemesisIT {
                 .setPartitions(TOKEN_PARTITIONS)
                 .setReplicas(2)
                 .setOwnership(OwnershipMode.TOKEN_FENCED));
-        operator.beginIfPossible();
+        operator.createDurableResources();
         awaitServed(cluster, sink, System.nanoTime());
 
         long began = System.nanoTime();
@@ -328,7 +323,7 @@ class NemesisIT {
 
     private List<Violation> checkSize(Nemesis nemesis) {
         List<Violation> violations = new ArrayList<>(new RunSize(recorder.operations(), nemesis.faults()).check());
-        // The store and the voter changes begin when the upgrade is final, so no run passes without that.
+        // The voter changes begin when the upgrade is final, so no run passes without that.
         violations.addAll(dataSize().check());
         violations.addAll(voterChangeCount(nemesis).check());
         return violations;

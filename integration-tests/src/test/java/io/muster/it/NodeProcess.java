@@ -81,7 +81,7 @@ final class NodeProcess extends ManagedProcess {
         environment = Map.copyOf(variables);
     }
 
-    /** From now on {@link #start} runs the node inside this program, unless it runs an earlier version. */
+    /** From now on {@link #start} runs the node inside this program. */
     void setHostProgram(Class<?> program) {
         hostProgram = program;
     }
@@ -92,7 +92,7 @@ final class NodeProcess extends ManagedProcess {
     }
 
     void start(String... extra) {
-        if (hostProgram != null && home.equals(Distribution.home())) {
+        if (hostProgram != null) {
             startInside(hostProgram, extra);
         } else {
             startWith(Map.of(), extra);
@@ -110,7 +110,7 @@ final class NodeProcess extends ManagedProcess {
 
     /** Starts the node inside a program of these tests, which is given the config file and the node's arguments. */
     void startInside(Class<?> program, String... extra) {
-        List<String> command = javaCommand(Distribution.classPath() + ":" + classesOf(program));
+        List<String> command = javaCommand(Distribution.classPath(home) + ":" + classesOf(program));
         command.addAll(List.of(program.getName(), config.toString()));
         command.addAll(nodeArgs);
         command.addAll(List.of(extra));
@@ -130,7 +130,9 @@ final class NodeProcess extends ManagedProcess {
                 "-Djava.util.logging.config.file=" + Distribution.home().resolve("conf/logging.properties"),
                 "-cp",
                 classPath));
-        Distribution.classArchive().ifPresent(archive -> command.add("-XX:SharedArchiveFile=" + archive));
+        if (classPath.startsWith(Distribution.classPath())) { // the archive fits no other jars
+            Distribution.classArchive().ifPresent(archive -> command.add("-XX:SharedArchiveFile=" + archive));
+        }
         return command;
     }
 

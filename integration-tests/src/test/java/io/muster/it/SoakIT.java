@@ -58,7 +58,8 @@ class SoakIT {
         report.progress("The logs and data of the nodes are in " + dir);
         int nodes = SoakCluster.ALL.size();
         Certificates certificates = Certificates.issue(dir.resolve("certificates"), nodes, NodeHosts.LOOPBACK);
-        try (ReplicatedExample example = new ReplicatedExample(Distribution.classPath(), dir.resolve("classes"));
+        try (ReplicatedExample example =
+                        new ReplicatedExample(Path.of(".."), Distribution.classPath(), dir.resolve("classes"));
                 Identity anna = certificates.identity(Certificates.ANNA);
                 Credentials operator = Credentials.read(Path.of(certificates.config(Certificates.ANNA)));
                 ProcessCluster cluster = ProcessCluster.prepare(

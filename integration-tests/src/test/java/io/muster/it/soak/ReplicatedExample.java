@@ -13,17 +13,19 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
 
-/** {@code examples/replicated-log}, compiled against this build. Its own POM would need Muster in the local repository. */
+/** {@code examples/replicated-log}, compiled against the given jars. Its own POM would need Muster in the local repository. */
 public final class ReplicatedExample implements AutoCloseable {
-    private static final Path SOURCES = Path.of("..", "examples", "replicated-log", "src", "main", "java");
+    private static final Path SOURCES = Path.of("examples", "replicated-log", "src", "main", "java");
 
     private final Path classes;
     private final URLClassLoader loader;
 
-    public ReplicatedExample(String classPath, Path classes) throws IOException {
+    /** @param root the source tree of this build or of a release */
+    public ReplicatedExample(Path root, String classPath, Path classes) throws IOException {
         this.classes = Files.createDirectories(classes);
+        Path sources = root.resolve(SOURCES);
         // Demo refers to the broker and the verifier, and javac finds their sources on the class path.
-        this.loader = Javac.compile(SOURCES.resolve("log/Demo.java"), classPath + ":" + SOURCES, classes);
+        this.loader = Javac.compile(sources.resolve("log/Demo.java"), classPath + ":" + sources, classes);
     }
 
     public Path classes() {
