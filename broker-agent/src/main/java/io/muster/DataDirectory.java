@@ -90,6 +90,7 @@ public final class DataDirectory {
      *
      * @param flush must stop all writing, including replication from other brokers, and then force the data to disk. Called once, after the
      *     member has released its partitions. The stop is unclean if it throws, or exceeds its timeout: {@code shutdown.timeout.ms}, but at least ten seconds
+     * @since 0.2.0
      */
     public static DataDirectory buffered(Path dir, AutoCloseable flush) {
         return new DataDirectory(dir, false, Objects.requireNonNull(flush, "the flush"));
@@ -130,6 +131,8 @@ public final class DataDirectory {
      * <p>The list must include every partition of every durable or replicated resource whose {@link io.muster.agent.Workload#prepare} has
      * succeeded here and that was not dropped, even if it is empty. So {@code prepare} must create a file or directory for the partition,
      * and sync it, before it returns. Muster records those partitions in the file {@code muster-partitions.txt}.
+     *
+     * @since 0.4.0
      */
     public synchronized DataDirectory storedExactly(Collection<Partition> partitions) {
         stored(partitions);

@@ -57,6 +57,7 @@ public final class Workloads {
      *
      * @param pause the time from the end of one run to the start of the next
      * @throws IllegalArgumentException unless {@code pause} is positive
+     * @since 0.2.0
      */
     public static Workload periodic(ScheduledExecutorService scheduler, Duration pause, Job job) {
         return new PeriodicWorkload(scheduler, pause, job, null);
@@ -72,12 +73,17 @@ public final class Workloads {
      *
      * @param pause the time from the end of one run to the start of the next
      * @throws IllegalArgumentException unless {@code pause} is positive
+     * @since 0.4.0
      */
     public static Workload periodicWithCheckpoint(ScheduledExecutorService scheduler, Duration pause, Job job) {
         return new PeriodicWorkload(scheduler, pause, job, new LastRun(InstantSource.system()));
     }
 
-    /** The work of a {@link #periodic} workload. */
+    /**
+     * The work of a {@link #periodic} workload.
+     *
+     * @since 0.2.0
+     */
     @FunctionalInterface
     public interface Job {
         /** Runs once, inside the guard of {@code ownership}. */

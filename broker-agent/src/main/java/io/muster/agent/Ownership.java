@@ -29,7 +29,11 @@ import java.util.concurrent.CompletionStage;
  * partition again, it gets a new one. For a resource that is served without a quorum, the ownership stays valid when the lease expires.
  */
 public interface Ownership {
-    /** The largest {@linkplain #saveCheckpoint checkpoint}, in bytes. */
+    /**
+     * The largest {@linkplain #saveCheckpoint checkpoint}, in bytes.
+     *
+     * @since 0.4.0
+     */
     int MAX_CHECKPOINT_BYTES = 4096;
 
     /** The partition. */
@@ -136,6 +140,8 @@ public interface Ownership {
     /**
      * The partition's last committed checkpoint that this ownership knows, as a copy; empty if there is none. In {@link Workload#lead}, it is the
      * last save that was acknowledged to any earlier owner, or a later one. It then follows this ownership's own acknowledged saves. Never blocks.
+     *
+     * @since 0.4.0
      */
     default Optional<byte[]> checkpoint() {
         return Optional.empty();
@@ -153,6 +159,7 @@ public interface Ownership {
      *     ended and the value was not stored. It fails with a {@link io.muster.error.MusterException} of the code {@code UNKNOWN_OUTCOME} if the
      *     ownership ended while the save was in progress, and {@code FAILED_PRECONDITION} if the format level is too low or the quota is full.
      * @throws IllegalArgumentException if the value is longer than {@link #MAX_CHECKPOINT_BYTES}
+     * @since 0.4.0
      */
     default CompletionStage<Void> saveCheckpoint(byte[] value) {
         return CompletableFuture.failedStage(

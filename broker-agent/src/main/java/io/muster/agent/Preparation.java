@@ -7,7 +7,11 @@ public interface Preparation {
     /** The partition. */
     Partition partition();
 
-    /** The properties of its resource when this request was made; {@link Workload#propertiesChanged} reports later changes. Immutable. */
+    /**
+     * The properties of its resource when this request was made; {@link Workload#propertiesChanged} reports later changes. Immutable.
+     *
+     * @since 0.2.0
+     */
     default Map<String, String> properties() {
         return Map.of();
     }

@@ -84,6 +84,7 @@ public interface Workload {
      *
      * @param properties all properties of the resource; immutable
      * @throws Exception is logged; the call is not retried
+     * @since 0.2.0
      */
     default void propertiesChanged(Partition partition, Map<String, String> properties) throws Exception {}
 
@@ -140,6 +141,7 @@ public interface Workload {
      * @param ownership the one given to {@link #lead}
      * @param timeLeft the rest of the release timeout, which this call and {@code release} share
      * @throws Exception is logged; the hand-over continues
+     * @since 0.2.0
      */
     default void beforeRelease(Ownership ownership, Duration timeLeft) throws Exception {}
 

@@ -10,6 +10,7 @@ import java.util.List;
  * @param onlyCopies the durable partitions of this broker that have no confirmed copy on a broker that stays, and all that have had no
  *     leader since a restore; all its durable partitions if the controller did not respond. Unless this is empty, keep the broker's
  *     directories and start it again
+ * @since 0.2.0
  */
 public record LeaveResult(boolean unregistered, List<Partition> onlyCopies) {
     public LeaveResult {

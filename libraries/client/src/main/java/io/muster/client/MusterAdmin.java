@@ -169,6 +169,8 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
      *
      * <p>Fails with FAILED_PRECONDITION and changes nothing if the spec has fewer partitions, or another state, ownership or replication.
      * More partitions move keys between partitions. They are added in a second change, so the other settings stay applied if that is refused.
+     *
+     * @since 0.2.0
      */
     public CompletionStage<ResourceInfo> applyResource(String name, ResourceSpec spec) {
         return calls.run(() -> resourceCall(name, spec).apply());
@@ -295,18 +297,30 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
 
     // ---- checkpoints
 
-    /** The checkpoints of one resource or of all. A long list is read in pages; it has the offset of the first one, and later ones may be newer. */
+    /**
+     * The checkpoints of one resource or of all. A long list is read in pages; it has the offset of the first one, and later ones may be newer.
+     *
+     * @since 0.4.0
+     */
     public CompletionStage<ListCheckpointsReply> listCheckpoints(ListCheckpointsRequest request) {
         return calls.run(() ->
                 CheckpointPages.read(request, page -> calls.call().ask(stub -> stub.listCheckpoints(page))));
     }
 
-    /** Replaces the checkpoint of a partition. Its resource must be paused, and the partition released. */
+    /**
+     * Replaces the checkpoint of a partition. Its resource must be paused, and the partition released.
+     *
+     * @since 0.4.0
+     */
     public CompletionStage<ChangeReply> setCheckpoint(SetCheckpointRequest request) {
         return calls.change(request, AdminServiceBlockingStub::setCheckpoint);
     }
 
-    /** Removes the checkpoints of a partition or a resource. The resource must be paused, and the partitions released. */
+    /**
+     * Removes the checkpoints of a partition or a resource. The resource must be paused, and the partitions released.
+     *
+     * @since 0.4.0
+     */
     public CompletionStage<ChangeReply> clearCheckpoints(ClearCheckpointsRequest request) {
         return calls.change(request, AdminServiceBlockingStub::clearCheckpoints);
     }

@@ -150,12 +150,20 @@ public record ResourceSpec(
         return failing(failures.toBuilder().setReleaseTimeoutMs(millis(timeout)));
     }
 
-    /** How long {@code lead} may run before another broker is tried. Overrides {@code broker.lead.timeout.ms}. Requires format level 7. */
+    /**
+     * How long {@code lead} may run before another broker is tried. Overrides {@code broker.lead.timeout.ms}. Requires format level 7.
+     *
+     * @since 0.3.0
+     */
     public ResourceSpec leadTimeout(Duration timeout) {
         return failing(failures.toBuilder().setLeadTimeoutMs(millis(timeout)));
     }
 
-    /** How long {@code prepare} may run without progress. Overrides {@code broker.prepare.timeout.ms}. Requires format level 7. */
+    /**
+     * How long {@code prepare} may run without progress. Overrides {@code broker.prepare.timeout.ms}. Requires format level 7.
+     *
+     * @since 0.3.0
+     */
     public ResourceSpec prepareTimeout(Duration timeout) {
         return failing(failures.toBuilder().setPrepareTimeoutMs(millis(timeout)));
     }

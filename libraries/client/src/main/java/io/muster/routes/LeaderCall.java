@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <T> the result
  * @param <E> the checked exception of the transport
+ * @since 0.3.0
  */
 @FunctionalInterface
 public interface LeaderCall<T extends @Nullable Object, E extends Exception> {

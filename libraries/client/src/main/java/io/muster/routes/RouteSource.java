@@ -32,6 +32,7 @@ public interface RouteSource {
      * @param timeout limits the waits and retries; it does not interrupt {@code call}. Zero or less allows one attempt
      * @return the result of {@code call}
      * @throws io.muster.error.MusterException UNAVAILABLE if the timeout expired; the request was not executed
+     * @since 0.3.0
      */
     default <T extends @Nullable Object, E extends Exception> T callLeader(
             String resource, String key, Duration timeout, LeaderCall<T, E> call) throws E, InterruptedException {

@@ -65,7 +65,11 @@ public final class FakeOwnership implements Ownership {
         end(false);
     }
 
-    /** Simulates a planned hand-over: like {@link #end}, but checkpoints are still saved, as in {@code release}, until {@link #end} is called. */
+    /**
+     * Simulates a planned hand-over: like {@link #end}, but checkpoints are still saved, as in {@code release}, until {@link #end} is called.
+     *
+     * @since 0.4.0
+     */
     public void handOver() {
         end(true);
     }
@@ -150,7 +154,11 @@ public final class FakeOwnership implements Ownership {
         return this;
     }
 
-    /** Sets the checkpoint that an earlier owner has saved. */
+    /**
+     * Sets the checkpoint that an earlier owner has saved.
+     *
+     * @since 0.4.0
+     */
     public synchronized FakeOwnership withCheckpoint(byte[] value) {
         CheckpointHandle.checkSize(this, value);
         checkpoint = value.clone();
@@ -162,7 +170,11 @@ public final class FakeOwnership implements Ownership {
         return Optional.ofNullable(checkpoint).map(byte[]::clone);
     }
 
-    /** Commits immediately, unless the test has ended the ownership. */
+    /**
+     * Commits immediately, unless the test has ended the ownership.
+     *
+     * @since 0.4.0
+     */
     @Override
     public synchronized CompletionStage<Void> saveCheckpoint(byte[] value) {
         CheckpointHandle.checkSize(this, value);

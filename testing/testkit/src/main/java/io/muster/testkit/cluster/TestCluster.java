@@ -200,7 +200,11 @@ public final class TestCluster implements AutoCloseable {
         running(id).stop();
     }
 
-    /** Makes a member leave for good; see {@link Muster#leave}. */
+    /**
+     * Makes a member leave for good; see {@link Muster#leave}.
+     *
+     * @since 0.2.0
+     */
     public LeaveResult leave(int id, Duration timeout) {
         return running(id).leave(timeout);
     }
