@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses every leader. Within one set of candidates, the broker with the fewest leaders for its capacity wins. The counts include the
+ * Elects partition leaders. Within one set of candidates, the broker with the fewest leaders for its capacity wins. The counts include the
  * choices of this decision, so the work of a dead broker is spread. A method returns {@link PartitionState#NONE} if no broker qualifies. Not
  * thread-safe; lives for one decision.
  */

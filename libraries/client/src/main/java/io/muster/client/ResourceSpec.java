@@ -25,6 +25,9 @@ import java.util.function.UnaryOperator;
  *
  * <p>Immutable: each option returns a new spec. The state kind and the ownership mode cannot change once the resource exists.
  *
+ * <p>An upgraded cluster may need {@code muster features finalize} before it accepts {@link #replicated(int)}, {@link #servedWithoutQuorum()},
+ * {@link #releaseTimeout(Duration)}, {@link #leadTimeout(Duration)} or {@link #prepareTimeout(Duration)}.
+ *
  * @param partitions the partition count, 1 to 1,000,000
  * @param replicas replicas of each partition, of which one leads and the others are on standby; 1 to 31, and not more than there are brokers
  * @param stateKind whether a replica must be ready before it may lead
@@ -96,8 +99,7 @@ public record ResourceSpec(
     }
 
     /**
-     * Its replicas hold state, and each leader maintains the ready set of its partition with {@code Ownership.readySet()}. Requires format
-     * level 4.
+     * Its replicas hold state, and each leader maintains the ready set of its partition with {@code Ownership.readySet()}.
      *
      * @param minReady the ready replicas that a write needs, the leader included; 1 to {@link #replicas}
      */
@@ -110,7 +112,7 @@ public record ResourceSpec(
         return with(request -> request.setOwnership(OwnershipMode.TOKEN_FENCED));
     }
 
-    /** {@linkplain #tokenFenced Token-fenced}, and an owner keeps serving while the quorum is unavailable. Requires format level 3. */
+    /** {@linkplain #tokenFenced Token-fenced}, and an owner keeps serving while the quorum is unavailable. */
     public ResourceSpec servedWithoutQuorum() {
         return tokenFenced().failing(failures.toBuilder().setServeWithoutQuorum(true));
     }
@@ -145,13 +147,13 @@ public record ResourceSpec(
         return failing(failures.toBuilder().setReplacementDelayMs(millis(delay)));
     }
 
-    /** How long an owner may take to release a partition. Overrides {@code broker.release.timeout.ms}. Requires format level 3. */
+    /** How long an owner may take to release a partition. Overrides {@code broker.release.timeout.ms}. */
     public ResourceSpec releaseTimeout(Duration timeout) {
         return failing(failures.toBuilder().setReleaseTimeoutMs(millis(timeout)));
     }
 
     /**
-     * How long {@code lead} may run before another broker is tried. Overrides {@code broker.lead.timeout.ms}. Requires format level 7.
+     * How long {@code lead} may run before another broker is tried. Overrides {@code broker.lead.timeout.ms}.
      *
      * @since 0.3.0
      */
@@ -160,7 +162,7 @@ public record ResourceSpec(
     }
 
     /**
-     * How long {@code prepare} may run without progress. Overrides {@code broker.prepare.timeout.ms}. Requires format level 7.
+     * How long {@code prepare} may run without progress. Overrides {@code broker.prepare.timeout.ms}.
      *
      * @since 0.3.0
      */
