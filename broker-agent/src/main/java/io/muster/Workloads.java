@@ -57,6 +57,7 @@ public final class Workloads {
      *
      * @param pause the time from the end of one run to the start of the next
      * @throws IllegalArgumentException unless {@code pause} is positive
+     * @since 0.2.0
      */
     public static Workload periodic(ScheduledExecutorService scheduler, Duration pause, Job job) {
         return new PeriodicWorkload(scheduler, pause, job, null);
@@ -67,17 +68,22 @@ public final class Workloads {
      * {@linkplain Ownership#saveCheckpoint checkpoint}, so the job must not save one itself. A new owner first runs the job when the pause
      * since that time is over, or immediately if there is none.
      *
-     * <p>A crash may repeat a run. The brokers' wall clocks decide; a stored time in the future delays the run by one pause at most. Below format
-     * level 8 nothing is stored, and a warning is logged.
+     * <p>A crash may repeat a run. The brokers' wall clocks decide; a stored time in the future delays the run by one pause at most.
+     * An upgraded cluster may need {@code muster features finalize} first. Until then nothing is stored, and a warning is logged.
      *
      * @param pause the time from the end of one run to the start of the next
      * @throws IllegalArgumentException unless {@code pause} is positive
+     * @since 0.4.0
      */
     public static Workload periodicWithCheckpoint(ScheduledExecutorService scheduler, Duration pause, Job job) {
         return new PeriodicWorkload(scheduler, pause, job, new LastRun(InstantSource.system()));
     }
 
-    /** The work of a {@link #periodic} workload. */
+    /**
+     * The work of a {@link #periodic} workload.
+     *
+     * @since 0.2.0
+     */
     @FunctionalInterface
     public interface Job {
         /** Runs once, inside the guard of {@code ownership}. */
