@@ -95,11 +95,16 @@ final class Survivors {
                 || healthyCopies(state) < minimum(state);
     }
 
-    /** Until a raised minimum is reached, a write needs every replica that has caught up. */
+    /** Until a raised minimum is reached, a write needs every replica that has caught up, also one that has failed since (docs/replication.md). */
     private long minimum(PartitionState state) {
+        long caughtUp = IntStream.concat(
+                        lastComplete(state).mapToInt(Copy::broker),
+                        Arrays.stream(state.replicas()).filter(id -> !state.isAdding(id) && !isHealthy(state, id)))
+                .distinct()
+                .count();
         return Math.max(
                 minimums.getOrDefault(state.slot(), 1),
-                Math.min(state.resource().minReady(), lastComplete(state).count()));
+                Math.min(state.resource().minReady(), caughtUp));
     }
 
     private boolean acknowledgesWrites(PartitionState state, Ownership led) {
