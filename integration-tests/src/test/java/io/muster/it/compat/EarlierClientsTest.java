@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The client and the command line of each release work with a cluster of the newest format level. */
-@Tag("upgrade")
+@Tag("old-clients")
 class EarlierClientsTest {
     private static final String CREATE_REPLICATED =
             "resources create stream --partitions 4 --replicas 2 --state replicated --min-ready 2 --release-timeout 1m";
