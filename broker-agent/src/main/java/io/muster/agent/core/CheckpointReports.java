@@ -120,18 +120,18 @@ final class CheckpointReports {
             byPartition.put(replica.partition(), saves);
         }
         if (saves == null) {
-            if (grant != null && grant.ownership().isClosed() && !mayOwn(replica, grant.ownership())) {
+            if (grant != null && grant.ownership().refusesActions() && !mayOwn(replica, grant.ownership())) {
                 end(grant.ownership());
             }
         } else if (!mayOwn(replica, saves.ownership)) {
             forget(saves);
-        } else if (grant == null || saves.ownership.isLost()) {
+        } else if (grant == null || saves.ownership.hasBeenLost()) {
             fail(saves);
             saves.isUrgent = true; // the next lead at this epoch waits for the result
             schedule(saves);
         } else {
             // A hand-over that waits for a long action could take hours, so its saves keep to the rate.
-            saves.isUrgent = (saves.ownership.isClosed() || grant.isFinishing())
+            saves.isUrgent = (saves.ownership.refusesActions() || grant.isFinishing())
                     && !(grant.outwaitsTimeout() && saves.ownership.hasActions());
             schedule(saves);
         }

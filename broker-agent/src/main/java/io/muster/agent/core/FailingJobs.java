@@ -32,7 +32,7 @@ final class FailingJobs {
         }
         Streak first = new Streak(1, ApplicationText.line(ownership.partition() + ": " + failure));
         streaks.merge(ownership, first, (old, next) -> new Streak(Math.min(old.failures + 1, FAILURES_MIN), next.last));
-        if (!ownership.isClosed()) { // otherwise the release may have caused it
+        if (!ownership.refusesActions()) { // otherwise the release may have caused it
             changes.put(ownership, "its job threw " + failure);
         }
     }
@@ -64,7 +64,7 @@ final class FailingJobs {
     }
 
     private List<String> failing() {
-        streaks.keySet().removeIf(OwnershipHandle::isClosed);
+        streaks.keySet().removeIf(OwnershipHandle::refusesActions);
         return streaks.values().stream()
                 .filter(streak -> streak.failures == FAILURES_MIN)
                 .map(Streak::last)

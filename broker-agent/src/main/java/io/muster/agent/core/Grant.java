@@ -73,11 +73,11 @@ final class Grant {
         if (!isAbandoned() && ownership.isInPlannedHandOver() && !isOnlyRevoked(target, standing)) {
             ownership.endPlannedHandOver();
         }
-        if (!isOpen() || (isFinishing() && ownership.isInPlannedHandOver() && !ownership.isClosed())) {
+        if (!isOpen() || (isFinishing() && ownership.isInPlannedHandOver() && !ownership.refusesActions())) {
             return false;
         }
         if (state == State.OPEN
-                && !ownership.isClosed()
+                && !ownership.refusesActions()
                 && target.leadsAt(ownership.epoch())
                 && standing.mayLead()
                 && !standing.leaving()
@@ -88,7 +88,7 @@ final class Grant {
                 return false;
             }
         }
-        ownership.close();
+        ownership.refuseActions();
         state = State.CLOSED;
         closedAtNs = nowNs;
         return true;
@@ -133,7 +133,7 @@ final class Grant {
     }
 
     boolean isDrained() {
-        return !isOpen() && ownership.isDrained();
+        return !isOpen() && ownership.hasDrained();
     }
 
     OwnershipHandle ownership() {

@@ -97,7 +97,7 @@ final class HandOverConsent {
             request.askFromNs = clock.getAsLong() + 2 * CHECK_INTERVAL_NS;
             return;
         }
-        if (ownership == null || ownership.isClosed()) {
+        if (ownership == null || ownership.refusesActions()) {
             request.isAgreed = true;
         } else if (clock.getAsLong() >= request.askFromNs) {
             ask(request, ownership.gate(clock, canDelay), replica.target());

@@ -25,7 +25,7 @@ final class LagReports {
             return;
         }
         ReadySetHandle readySet = ReplicatedReplicas.readySetOf(replica);
-        if (readySet != null && !readySet.isFull()) {
+        if (readySet != null && !readySet.hasAllReplicas()) {
             leaders.add(replica);
         } else {
             leaders.remove(replica);

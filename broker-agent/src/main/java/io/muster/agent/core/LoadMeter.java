@@ -63,7 +63,7 @@ final class LoadMeter {
         Map<Integer, List<Partition>> changed = new TreeMap<>();
         Map<String, Double> heaviest = new TreeMap<>();
         int room = Reports.MAX_PER_HEARTBEAT;
-        averages.keySet().removeIf(OwnershipHandle::isClosed);
+        averages.keySet().removeIf(OwnershipHandle::refusesActions);
         for (Map.Entry<OwnershipHandle, LoadAverage> entry : averages.entrySet()) {
             Partition partition = entry.getKey().partition();
             LoadAverage average = entry.getValue();

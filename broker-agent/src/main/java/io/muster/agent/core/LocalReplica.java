@@ -354,7 +354,7 @@ final class LocalReplica {
                     Objects.requireNonNull(copy).foundEmpty();
                 }
             }
-            case BEFORE_RELEASE -> Objects.requireNonNull(ownership()).close();
+            case BEFORE_RELEASE -> Objects.requireNonNull(ownership()).refuseActions();
             case PROPERTIES_CHANGED -> {}
         }
     }
@@ -483,7 +483,7 @@ final class LocalReplica {
 
     /** The ownership is closed, and a call or a guarded action may still run under it. */
     boolean isReleasing() {
-        return grant != null && grant.ownership().isClosed();
+        return grant != null && grant.ownership().refusesActions();
     }
 
     boolean isAbandoned() {

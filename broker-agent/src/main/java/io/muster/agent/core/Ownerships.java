@@ -193,7 +193,7 @@ final class Ownerships {
 
     private void noteOutliving(LocalReplica replica) {
         OwnershipHandle ownership = replica.ownership();
-        if (ownership != null && ownership.outlivesLease() && !ownership.isClosed()) {
+        if (ownership != null && ownership.outlivesLease() && !ownership.refusesActions()) {
             outliving.add(replica);
         } else if (!outliving.isEmpty()) {
             outliving.remove(replica);
@@ -226,14 +226,14 @@ final class Ownerships {
     void closeGuard(Partition partition) {
         OwnershipHandle ownership = guards.get(partition);
         if (ownership != null) {
-            ownership.close();
+            ownership.refuseActions();
             ownership.endPlannedHandOver();
         }
     }
 
     /** Closes every guard, and does nothing else. */
     void closeAll() {
-        guards.values().forEach(OwnershipHandle::close);
+        guards.values().forEach(OwnershipHandle::refuseActions);
     }
 
     /** Fails every pending save, because the agent has ended. */
@@ -244,7 +244,7 @@ final class Ownerships {
 
     /** True when every guard is closed and no guarded action is running. */
     boolean isDrained() {
-        return guards.values().stream().allMatch(OwnershipHandle::isDrained);
+        return guards.values().stream().allMatch(OwnershipHandle::hasDrained);
     }
 
     /** Replicas with an ownership, open or closed; a fresh list. */
@@ -261,7 +261,7 @@ final class Ownerships {
         List<OwnershipHandle> all = new ArrayList<>(open);
         for (LocalReplica replica : owning) {
             OwnershipHandle ownership = replica.ownership();
-            if (ownership != null && !ownership.isClosed()) {
+            if (ownership != null && !ownership.refusesActions()) {
                 all.add(ownership);
             }
         }

@@ -105,7 +105,7 @@ final class ReleaseTimeouts {
             switch (timer.awaits()) {
                 case TIMEOUT, GUARDED_ACTIONS -> {
                     if (timer.grant().isFinishing()) {
-                        ownership.close();
+                        ownership.refuseActions();
                         due.add(replica);
                     }
                     timedOut(replica, timer.grant(), nowNs);

@@ -217,7 +217,7 @@ final class ReplicatedReplicas {
 
     static @Nullable ReadySetHandle readySetOf(LocalReplica replica) {
         OwnershipHandle ownership = replica.ownership();
-        return ownership == null || ownership.isClosed() ? null : ownership.keptReadySet();
+        return ownership == null || ownership.refusesActions() ? null : ownership.keptReadySet();
     }
 
     /** When {@link #tick} has something to do; {@link Nanos#NEVER} for never. */

@@ -133,7 +133,7 @@ final class RolloutGate {
         OwnershipHandle ownership = replica.ownership();
         return replica.phase() == ReplicaPhase.LEADING
                 && ownership != null
-                && !ownership.isClosed()
+                && !ownership.refusesActions()
                 && !jobs.hasLastRunFailed(ownership);
     }
 

@@ -341,7 +341,7 @@ class StatusReportsTest {
 
         Stream.of("down", "down", "down", "down").forEach(job::jobEnded);
         assertThat(rig.core.failingJobs()).isOne();
-        job.close();
+        job.refuseActions();
         assertThat(rig.core.failingJobs()).isZero();
     }
 

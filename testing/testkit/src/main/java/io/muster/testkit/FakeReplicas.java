@@ -147,7 +147,7 @@ public final class FakeReplicas {
     }
 
     void end() {
-        readySet.close();
+        readySet.end();
         proposals.end(() -> ReadySetHandle.released(ownership));
     }
 }

@@ -51,7 +51,7 @@ public final class CheckpointHandle {
         ByteString value = ByteString.copyFrom(bytes);
         while (true) {
             Save old = unsent.get();
-            if (old == SEALED || ownership.isLost()) {
+            if (old == SEALED || ownership.hasBeenLost()) {
                 Save refused = Save.of(value);
                 refused.result().completeExceptionally(notStored(ownership));
                 return refused.stage();

@@ -128,7 +128,7 @@ public final class OwnershipHandle implements Ownership {
     public boolean isValid() {
         boolean isLeased = outlivesLease || tenure.holds();
         Lease last = lastLease; // second: if the tenure has a later lease, this one is already set
-        return (last == null ? isLeased : last.holds()) && !isClosed();
+        return (last == null ? isLeased : last.holds()) && !refusesActions();
     }
 
     @Override
@@ -186,9 +186,9 @@ public final class OwnershipHandle implements Ownership {
 
     @Override
     public void giveUp(String reason) {
-        if (!isClosed() && !hasExpired()) {
+        if (!refusesActions() && !hasExpired()) {
             givenUpFor = ApplicationText.line(reason);
-            close();
+            refuseActions();
             host.changed(this);
         }
     }
@@ -228,8 +228,8 @@ public final class OwnershipHandle implements Ownership {
     }
 
     /** True if it can never be valid again, and no hand-over waits for it under a lease. */
-    public boolean isLost() {
-        return isClosed() ? !lease().holds() : hasExpired();
+    public boolean hasBeenLost() {
+        return refusesActions() ? !lease().holds() : hasExpired();
     }
 
     /** Why the application has given it up; null if it has not. */
@@ -276,7 +276,7 @@ public final class OwnershipHandle implements Ownership {
                 throw new NotOwnerException(this, "it was released");
             }
         }
-        String refusal = isClosed() ? "it was released" : isCovered() ? "" : "the lease has expired";
+        String refusal = refusesActions() ? "it was released" : isCovered() ? "" : "the lease has expired";
         if (!refusal.isEmpty()) {
             end(counted, isHold, observed);
             throw new NotOwnerException(this, refusal);
@@ -338,7 +338,7 @@ public final class OwnershipHandle implements Ownership {
     public void passActionsTo(OwnershipHandle next) {
         next.actions.add(ActionCounter.ONE);
         successor.set(next);
-        if (isDrained()) {
+        if (hasDrained()) {
             releaseSuccessor();
         }
     }
@@ -389,14 +389,14 @@ public final class OwnershipHandle implements Ownership {
     }
 
     /** Refuses every new action; those that are running go on. Idempotent. */
-    public void close() {
+    public void refuseActions() {
         bindToLease();
         actions.close();
         withGate(HandOverGate::closed);
         tenure.signal();
         ReadySetHandle kept = readySet;
         if (kept != null) {
-            kept.close();
+            kept.end();
         }
     }
 
@@ -427,12 +427,12 @@ public final class OwnershipHandle implements Ownership {
         return !outlivesLease && tenure.isOver();
     }
 
-    public boolean isClosed() {
+    public boolean refusesActions() {
         return actions.isClosed();
     }
 
     /** Closed, and no guarded action is in flight: nothing will ever run under this ownership again. */
-    public boolean isDrained() {
+    public boolean hasDrained() {
         return actions.isDrained();
     }
 
@@ -445,6 +445,6 @@ public final class OwnershipHandle implements Ownership {
 
     @Override
     public String toString() {
-        return partition + "@" + epoch + (isClosed() ? " (closed)" : "");
+        return partition + "@" + epoch + (refusesActions() ? " (closed)" : "");
     }
 }

@@ -113,7 +113,7 @@ public final class ReadySetHandle implements ReadySet {
     }
 
     /** The ownership has ended. */
-    public void close() {
+    public void end() {
         synchronized (proposals) {
             closed = true;
             closeTracker();
@@ -142,7 +142,7 @@ public final class ReadySetHandle implements ReadySet {
         }
     }
 
-    public boolean isFull() {
+    public boolean hasAllReplicas() {
         synchronized (proposals) {
             return proposals.state().ready().size()
                     == proposals.state().replicas().size();

@@ -117,9 +117,9 @@ class HandOverGateTest {
 
         assertThat(agrees()).isTrue();
         assertThat(agrees()).as("each agreement is reported once").isFalse();
-        handle.close();
+        handle.refuseActions();
         assertThatThrownBy(next::get).hasCauseInstanceOf(NotOwnerException.class);
-        assertThat(handle.isDrained()).isTrue();
+        assertThat(handle.hasDrained()).isTrue();
     }
 
     @Test
@@ -210,7 +210,7 @@ class HandOverGateTest {
 
         assertThat(handle.delaysActions()).as("this thread runs requests").isFalse();
         FutureTask<?> next = delayedAction();
-        handle.close();
+        handle.refuseActions();
         assertThatThrownBy(next::get).hasCauseInstanceOf(NotOwnerException.class);
     }
 
@@ -232,7 +232,7 @@ class HandOverGateTest {
 
         assertThat(agrees()).isTrue();
         assertThat(handle.guard(() -> "served")).isEqualTo("served");
-        handle.close();
+        handle.refuseActions();
         assertThatThrownBy(worker::get).hasCauseInstanceOf(NotOwnerException.class);
     }
 
@@ -343,8 +343,8 @@ class HandOverGateTest {
         await().pollInterval(Duration.ofMillis(1)).until(() -> done.get() > 100);
         await().pollInSameThread().pollInterval(Duration.ofMillis(1)).until(() -> agrees() || gate.offers());
 
-        handle.close();
-        while (!handle.isDrained()) {
+        handle.refuseActions();
+        while (!handle.hasDrained()) {
             Thread.onSpinWait();
         }
         isReleased.set(true);

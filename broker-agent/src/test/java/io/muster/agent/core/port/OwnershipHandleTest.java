@@ -74,8 +74,8 @@ class OwnershipHandleTest {
                     throw new java.io.IOException("disk");
                 }))
                 .isInstanceOf(java.io.IOException.class);
-        handle.close();
-        assertThat(handle.isDrained()).isTrue();
+        handle.refuseActions();
+        assertThat(handle.hasDrained()).isTrue();
     }
 
     @Test
@@ -102,14 +102,14 @@ class OwnershipHandleTest {
     void aHandOverWaitsForWhatIsHeld() {
         Ownership.Hold hold = handle.hold();
         Ownership.Hold another = handle.hold();
-        handle.close();
-        assertThat(handle.isDrained()).isFalse();
+        handle.refuseActions();
+        assertThat(handle.hasDrained()).isFalse();
         assertThatThrownBy(handle::hold).isInstanceOf(NotOwnerException.class);
         hold.close();
         hold.close();
-        assertThat(handle.isDrained()).as("closed twice, counted once").isFalse();
+        assertThat(handle.hasDrained()).as("closed twice, counted once").isFalse();
         another.close();
-        assertThat(handle.isDrained()).isTrue();
+        assertThat(handle.hasDrained()).isTrue();
         assertThat(changed).hasValue(1);
     }
 
@@ -138,12 +138,12 @@ class OwnershipHandleTest {
     @Test
     void closedWithAnActionInFlightIsDrainedWhenItEnds() throws Exception {
         handle.guard(() -> {
-            handle.close();
+            handle.refuseActions();
             assertThat(handle.isValid()).isFalse();
-            assertThat(handle.isDrained()).isFalse();
+            assertThat(handle.hasDrained()).isFalse();
             return 1;
         });
-        assertThat(handle.isDrained()).isTrue();
+        assertThat(handle.hasDrained()).isTrue();
         assertThat(changed).hasValue(1);
     }
 
@@ -166,8 +166,8 @@ class OwnershipHandleTest {
                     }));
                 }
                 start.await();
-                raced.close();
-                while (!raced.isDrained()) {
+                raced.refuseActions();
+                while (!raced.hasDrained()) {
                     Thread.onSpinWait();
                 }
                 over.set(true);
@@ -207,12 +207,12 @@ class OwnershipHandleTest {
                 return go.await(10, TimeUnit.SECONDS);
             }));
             assertThat(inside.await(10, TimeUnit.SECONDS)).isTrue();
-            handle.close();
-            assertThat(handle.isDrained()).isFalse();
+            handle.refuseActions();
+            assertThat(handle.hasDrained()).isFalse();
             assertThat(changed).hasValue(0);
             go.countDown();
             actor.get(10, TimeUnit.SECONDS);
-            assertThat(handle.isDrained()).isTrue();
+            assertThat(handle.hasDrained()).isTrue();
             assertThat(changed).hasValue(1);
         } finally {
             threads.shutdownNow();
