@@ -17,12 +17,16 @@ import io.muster.controller.placement.Owners;
 import io.muster.controller.placement.RecentFailures;
 import io.muster.controller.placement.RecentFailures.Stall;
 import io.muster.controller.placement.ReplicaId;
+import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.OwnershipMode;
+import io.muster.log.v1.PartitionChangesRecord;
+import io.muster.log.v1.Record;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.image.resource.Resource;
 import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.StartOperationRequest;
 import io.muster.testkit.sim.node.ClusterShape;
@@ -32,6 +36,7 @@ import io.muster.testkit.sim.work.CallFaults;
 import io.muster.testkit.sim.work.DataEvent;
 import io.muster.testkit.sim.work.SimData;
 import io.muster.testkit.sim.work.SimFeature;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -133,6 +138,70 @@ class HealingSimulationTest {
 
         assertThat(cluster.invariants().image().isParked(0)).isTrue();
         assertThat(cluster.invariants().image().work(5).leaders()).isEqualTo(7);
+    }
+
+    /** A replica that is down counts towards a raised minimum, so writes wait for its replacement. */
+    @Test
+    void aMinimumAboveTheLiveReplicasIsNoOutage() {
+        ScenarioSimulationTest.Formed formed = ScenarioSimulationTest.form(1, STORE);
+        SimCluster cluster = formed.cluster();
+        formed.operator()
+                .resources()
+                .create(new SimSetup.Work(
+                        "log",
+                        4,
+                        3,
+                        StateKind.STATE_DURABLE,
+                        OwnershipMode.LEASED,
+                        FailurePolicy.newBuilder()
+                                .setReplicated(true)
+                                .setMinReady(2)
+                                .setReplacementDelayMs(60_000)
+                                .build()));
+        cluster.runFor(20 * GroundTruth.SECOND);
+        Resource log = cluster.invariants().image().resource("log").orElseThrow();
+        HealingOracle oracle =
+                new HealingOracle(cluster, List.of(Incident.LOST_BROKERS, Incident.RAISED_MINIMUM), 60_000);
+
+        cluster.kill(4);
+        cluster.runFor(GroundTruth.SECOND);
+        formed.operator().resources().setReplicas(log, 3, true);
+        cluster.runFor(GroundTruth.SECOND);
+        assertThat(new Survivors(cluster).partitions()).anyMatch(PartitionState::isBelowMinReady);
+
+        oracle.awaitHealing();
+
+        assertThat(new Survivors(cluster).partitions()).noneMatch(PartitionState::isBelowMinReady);
+    }
+
+    @Test
+    void aReplicaCountsTowardsARaisedMinimumBeforeItHasCaughtUp() {
+        assertCaught("not served", Incident.RAISED_MINIMUM, MutantSimulationTest.deciding(new DecisionMaker() {
+            @Override
+            public <R> Decision<R> decide(Command<R> command, MetadataImage image, DecisionContext context) {
+                Decision<R> decision = command.decide(image, context);
+                return new Decision<>(
+                        decision.cause(),
+                        decision.records().stream()
+                                .map(HealingSimulationTest::countedAtOnce)
+                                .toList(),
+                        decision.reply());
+            }
+        }));
+    }
+
+    /** Replicas that raise the replica count are not marked as being added. */
+    private static Record countedAtOnce(Record record) {
+        PartitionChangesRecord changes = record.getPartitionChanges();
+        if (!record.hasPartitionChanges()
+                || changes.getRemovingMasksList().stream().anyMatch(mask -> mask != 0)) {
+            return record;
+        }
+        return record.toBuilder()
+                .setPartitionChanges(changes.toBuilder()
+                        .clearAddingMasks()
+                        .addAllAddingMasks(Collections.nCopies(changes.getAddingMasksCount(), 0)))
+                .build();
     }
 
     @Test

@@ -43,7 +43,7 @@ class ScenarioSimulationTest {
         return form(seed, Set.of());
     }
 
-    private static Formed form(long seed, Set<SimFeature> features) {
+    static Formed form(long seed, Set<SimFeature> features) {
         SimCluster cluster = new SimCluster(
                 new ClusterShape(seed, 3, 4, false, 500, 300_000), features, PlantedBugs.NONE, null, null);
         Operator operator = new Operator(cluster, new SplittableRandom(seed));
