@@ -21,7 +21,7 @@ class SignedReleaseIT {
         String printed = Script.run(dir, """
                 export GNUPGHOME=$PWD/keys
                 trap 'gpgconf --kill gpg-agent' EXIT
-                mkdir -m 700 keys tree
+                mkdir -m 700 keys tree repository # modules that deploy in parallel would race to create it
                 gpg -q --batch --passphrase '' --quick-generate-key test@muster.invalid ed25519 sign 1d
                 (cd '%s' && git ls-files -z | tar -c --null -T -) | tar -xC tree
                 (cd tree && .ci/set-version 99.0.0 && %s -q -Dmaven.install.skip)
