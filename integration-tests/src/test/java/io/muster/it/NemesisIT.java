@@ -186,6 +186,11 @@ class NemesisIT {
             throws Exception {
         cluster.nodes().forEach(NodeProcess::start);
         cluster.awaitUnfenced(IntStream.rangeClosed(1, BROKERS).toArray());
+        if (upgrades) {
+            cluster.nodes()
+                    .forEach(node -> cluster.awaitNewestLevel(
+                            node.id(), EarlierVersion.last().formatLevel()));
+        }
         cluster.create(AdminLoad.WORK, AdminLoad.WORK_PARTITIONS, 3);
         cluster.create(CreateResourceRequest.newBuilder()
                 .setName("token")

@@ -50,6 +50,7 @@ class UpgradeUnderWritesIT {
                         "the client has the routes", () -> client.routes().partitionsOf(TOPIC) == PARTITIONS);
                 Writes writes = example.write(client, TOPIC, Duration.ofMillis(5));
                 Deploys deploys = new Deploys(cluster, nodes, writes);
+                deploys.awaitWrites();
 
                 deploys.roll(Distribution.home(), List.of(1, 2, 3, 4));
                 deploys.roll(old, List.of(4, 3, 2, 1));
@@ -78,10 +79,14 @@ class UpgradeUnderWritesIT {
     private record Deploys(ProcessCluster cluster, SoakCluster nodes, Writes writes) {
         /** Each mix of versions must acknowledge writes. */
         void roll(Path distribution, List<Integer> ids) {
+            int level = distribution.equals(Distribution.home())
+                    ? LogCodec.NEWEST_LEVEL
+                    : EarlierVersion.last().formatLevel();
             for (int id : ids) {
-                awaitWrites();
                 cluster.node(id).setHome(distribution);
                 nodes.deploy(List.of(id));
+                cluster.awaitNewestLevel(id, level);
+                awaitWrites();
             }
         }
 
