@@ -30,12 +30,21 @@ final class MoveInvariants {
      */
     private static final int MOST_RETURNS = 2;
 
+    /**
+     * Balancing tries an avoided broker again after a minute or more (docs/self-healing.md), for as long as its copies fail. That minute may
+     * begin before the move is cancelled. The log does not record the failures, so such a retry shows only by its delay.
+     */
+    private static final long RETRY_DELAY_MIN_MS = 30_000;
+
     private final Tally tally;
     /**
      * How often balancing has placed each partition in each place since the last batch of another kind: slot to place
      * to count.
      */
     private final Map<Integer, Map<String, Integer>> places = new HashMap<>();
+
+    /** By slot, the cluster's clock when balancing cancelled its move, if that was its last change. */
+    private final Map<Integer, Long> cancelledAtMs = new HashMap<>();
 
     private BiPredicate<Applied, Integer> wasSilent = MoveInvariants::mayBePassedOver;
 
@@ -65,8 +74,9 @@ final class MoveInvariants {
         if (cause != CauseKind.BALANCE) {
             // Any other batch may give balancing a new reason.
             places.clear();
+            cancelledAtMs.clear();
         } else {
-            applied.delta().partitions().forEach(change -> checkNoCircle(change, applied.offset()));
+            applied.delta().partitions().forEach(change -> checkNoCircle(change, applied));
         }
         if (cause == CauseKind.SESSION_TIMEOUT || cause == CauseKind.PROOF_OF_DEATH) {
             applied.delta().partitions().forEach(change -> checkFenced(change, applied));
@@ -116,7 +126,7 @@ final class MoveInvariants {
         return before.finalReplicaCount() == wanted && before.replicaCount() - added == wanted;
     }
 
-    private void checkNoCircle(ImageDelta.PartitionChange change, long offset) {
+    private void checkNoCircle(ImageDelta.PartitionChange change, Applied applied) {
         PartitionState before = change.before();
         PartitionState after = change.after();
         if (before == null || after == null) {
@@ -124,11 +134,21 @@ final class MoveInvariants {
         }
         tally.checked(9);
         if (!place(before).equals(place(after))) {
+            long nowMs = applied.after().clockMs();
+            Long cancelledMs = cancelledAtMs.remove(after.slot());
+            if (cancelledMs != null && nowMs - cancelledMs >= RETRY_DELAY_MIN_MS) {
+                places.remove(after.slot());
+            }
+            if (Arrays.stream(before.replicas()).anyMatch(id -> before.isAdding(id) && !after.hasReplica(id))) {
+                cancelledAtMs.put(after.slot(), nowMs);
+            }
             int times =
                     places.computeIfAbsent(after.slot(), s -> new HashMap<>()).merge(place(after), 1, Integer::sum);
             if (times > MOST_RETURNS) {
                 throw tally.broken(
-                        9, after + " was balanced back to where it had been " + times + " times, at offset " + offset);
+                        9,
+                        after + " was balanced back to where it had been " + times + " times, at offset "
+                                + applied.offset());
             }
         }
     }

@@ -211,6 +211,45 @@ class HealingSimulationTest {
     }
 
     @Test
+    void retriesOfAnAvoidedBrokerAreNoCircle() {
+        assertThat(restartWithFailingPrepare(PlantedBugs.NONE).work(4).leaders())
+                .isZero();
+    }
+
+    @Test
+    void aFailingTargetIsAvoidedOnlyUntilItsMovesAreCancelled() {
+        PlantedBugs bug = recentFailures((image, real) -> new RecentFailures(
+                real.version(),
+                real.stalls(),
+                image.sets().notReadyCount() == 0 ? Map.of() : real.trust(),
+                real.leads(),
+                Map.of(),
+                real.busy(),
+                real.awaitingOwner(),
+                Map.of()));
+
+        assertThatThrownBy(() -> restartWithFailingPrepare(bug))
+                .hasMessageStartingWith("invariant 9")
+                .hasMessageContaining("balanced back");
+    }
+
+    /** Returns the image after twenty minutes in which broker 4 could prepare nothing. */
+    private static MetadataImage restartWithFailingPrepare(PlantedBugs bugs) {
+        SimCluster cluster = new SimCluster(new ClusterShape(1, 3, 3, false, 500, 10_000), bugs);
+        cluster.runFor(8 * GroundTruth.SECOND);
+        new Operator(cluster, new SplittableRandom(1))
+                .resources()
+                .create(new SimSetup.Work("jobs", 12, 1, StateKind.STATE_NONE, OwnershipMode.LEASED));
+        cluster.runFor(15 * GroundTruth.SECOND);
+        cluster.kill(4);
+        cluster.runFor(5 * GroundTruth.SECOND);
+        cluster.calls().failPrepare(4, () -> {});
+        cluster.start(4);
+        cluster.runFor(1200 * GroundTruth.SECOND);
+        return cluster.invariants().image();
+    }
+
+    @Test
     void aStalledMoveIsNotRedirected() {
         assertCaught("not repaired", Incident.BAD_NEW_BROKER, ignores(Stall.REDIRECT));
     }
