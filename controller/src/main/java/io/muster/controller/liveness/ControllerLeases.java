@@ -57,6 +57,6 @@ final class ControllerLeases implements LeaseProtocol {
     public Optional<ExpiredLease> expired(BrokerTrack track, boolean isWithheld, long nowNs) {
         return nowNs - track.leaseOverNs < 0
                 ? Optional.empty()
-                : Optional.of(new ExpiredLease(track.id, track.epoch, isWithheld));
+                : Optional.of(new ExpiredLease(track.id, track.epoch, isWithheld, track.requiredOffset));
     }
 }

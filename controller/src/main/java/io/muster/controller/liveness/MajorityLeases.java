@@ -137,6 +137,7 @@ final class MajorityLeases implements LeaseProtocol {
     public Optional<ExpiredLease> expired(BrokerTrack track, boolean isWithheld, long nowNs) {
         return Optional.ofNullable(expiry(track))
                 .filter(expiry -> nowNs - expiry.overNs() >= 0)
-                .map(expiry -> new ExpiredLease(track.id, track.epoch, false, OptionalLong.of(expiry.withdrawal())));
+                .map(expiry -> new ExpiredLease(
+                        track.id, track.epoch, false, track.requiredOffset, OptionalLong.of(expiry.withdrawal())));
     }
 }

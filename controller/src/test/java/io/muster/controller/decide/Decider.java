@@ -273,7 +273,7 @@ public final class Decider {
 
     /** What the failure detector says of a fenced broker in the end. */
     public ExpiredLease expiredLease(int id) {
-        return new ExpiredLease(id, epoch(id), false);
+        return new ExpiredLease(id, epoch(id), false, image.nextOffset());
     }
 
     public boolean fence(int id, CauseKind kind) {

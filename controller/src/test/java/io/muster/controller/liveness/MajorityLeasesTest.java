@@ -494,7 +494,7 @@ class MajorityLeasesTest {
         assertThat(List.of(first, restored, second))
                 .map(image -> fences(lease, image))
                 .containsExactly(true, false, false);
-        assertThat(fences(new ExpiredLease(11, epoch, true), first)).isFalse();
+        assertThat(fences(new ExpiredLease(11, epoch, true, 0), first)).isFalse();
     }
 
     private static boolean fences(ExpiredLease lease, MetadataImage image) {

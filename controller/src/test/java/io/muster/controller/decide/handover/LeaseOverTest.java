@@ -47,16 +47,16 @@ class LeaseOverTest {
     void fromWhomLeasesAreWithheldIsGivenNoneInWhateverState() {
         decider.run(new StopBroker(1, decider.epoch(1)));
         assertThat(releasing()).isEqualTo(3);
-        assertThat(decider.run(new LeaseOver(new ExpiredLease(1, decider.epoch(1), false), "it ran out")))
+        assertThat(decider.run(new LeaseOver(decider.expiredLease(1), "it ran out")))
                 .isFalse();
-        assertThat(decider.run(new LeaseOver(new ExpiredLease(1, decider.epoch(1), true), "it ran out")))
+        assertThat(decider.run(new LeaseOver(new ExpiredLease(1, decider.epoch(1), true, 0), "it ran out")))
                 .isTrue();
         assertThat(releasing()).isZero();
     }
 
     @Test
     void theLeaseOfAnEarlierProcessSaysNothingOfALaterOne() {
-        ExpiredLease earlier = new ExpiredLease(1, decider.epoch(1), true);
+        ExpiredLease earlier = new ExpiredLease(1, decider.epoch(1), true, 0);
         decider.fence(1, CauseKind.SESSION_TIMEOUT);
         decider.join(Decider.record(1, "", 100, "another"));
         decider.settle();
