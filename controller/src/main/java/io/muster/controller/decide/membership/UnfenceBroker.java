@@ -22,8 +22,13 @@ import java.util.List;
  * @param id the broker
  * @param epoch its epoch
  * @param reason why now, a clause for the log
+ * @param isRest an earlier piece has unfenced it, so a fence since then must stay
  */
-public record UnfenceBroker(int id, long epoch, String reason) implements Command<Boolean> {
+public record UnfenceBroker(int id, long epoch, String reason, boolean isRest) implements Command<Boolean> {
+    public UnfenceBroker(int id, long epoch, String reason) {
+        this(id, epoch, reason, false);
+    }
+
     @Override
     public Decision<Boolean> decide(MetadataImage image, DecisionContext context) {
         Broker broker = KnownBrokers.current(image, id, epoch);
@@ -31,7 +36,7 @@ public record UnfenceBroker(int id, long epoch, String reason) implements Comman
         boolean held = broker.isFencedByOperator()
                 || (broker.losses().isWaiting(context.clockMs())
                         && image.brokerStream().anyMatch(Broker::isUnfenced));
-        if (!broker.isUnfenced() && (!broker.isFenced() || held)) {
+        if (!broker.isUnfenced() && (isRest || !broker.isFenced() || held)) {
             return Decision.nothing(false);
         }
         PartitionTransitions transitions = new PartitionTransitions(image, context);
@@ -48,6 +53,6 @@ public record UnfenceBroker(int id, long epoch, String reason) implements Comman
         String sentence =
                 Sentences.join("Broker " + id + " was unfenced: " + Sentences.clause(reason), transitions.summary());
         return Decision.of(CauseKind.BROKER_UNFENCED, Decision.actor(id), sentence, records)
-                .withRest(!done, this);
+                .withRest(!done, new UnfenceBroker(id, epoch, reason, true));
     }
 }
