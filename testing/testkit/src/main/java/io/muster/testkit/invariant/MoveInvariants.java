@@ -136,7 +136,7 @@ final class MoveInvariants {
         if (!place(before).equals(place(after))) {
             long nowMs = applied.after().clockMs();
             Long cancelledMs = cancelledAtMs.remove(after.slot());
-            if (cancelledMs != null && nowMs - cancelledMs >= RETRY_DELAY_MIN_MS) {
+            if (cancelledMs != null && after.addingMask() != 0 && nowMs - cancelledMs >= RETRY_DELAY_MIN_MS) {
                 places.remove(after.slot());
             }
             if (Arrays.stream(before.replicas()).anyMatch(id -> before.isAdding(id) && !after.hasReplica(id))) {
