@@ -4,12 +4,14 @@ import io.muster.controller.decide.Command;
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.PieceLimits;
+import io.muster.controller.decide.Refusal;
 import io.muster.controller.placement.BrokerIndex;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.Record;
 import io.muster.log.v1.ResourceSizeRecord;
+import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.resource.Resource;
 import io.muster.rpc.v1.CreateResourceReply;
@@ -46,6 +48,9 @@ public record GrowResource(long id, ResourceSizeRecord plan, long decidedAt) imp
         }
         BrokerIndex brokers = context.brokers(image);
         int from = resource.partitions();
+        if (mayHaveLostPieces(image)) {
+            ForgottenData.check(image, context, resource, from, new Refusal(blocked(resource)));
+        }
         int to = Math.min(
                 resource.planned(), from + PieceLimits.partitions(context.pieceBytes(), resource.replicationFactor()));
         ResourceSizeRecord current = NewPartitions.isCurrent(resource, from, to, plan, brokers)
@@ -62,13 +67,22 @@ public record GrowResource(long id, ResourceSizeRecord plan, long decidedAt) imp
                 .withRest(!isWhole, new GrowResource(id, current, decidedAt));
     }
 
+    /** A backup or a surviving disk can end between two pieces, although the later partitions were created and written. */
+    private boolean mayHaveLostPieces(MetadataImage image) {
+        return Generation.of(decidedAt) < Generation.of(image.nextOffset());
+    }
+
+    private static String blocked(Resource resource) {
+        return "Resource " + resource.name() + " is blocked at " + resource.partitions() + " of " + resource.planned()
+                + " partitions";
+    }
+
     private static ResourceSizeRecord planAnew(MetadataImage image, Resource resource, int from, BrokerIndex brokers) {
         return NewPartitions.plan(image, resource, from, brokers)
                 .orElseThrow(() -> new MusterException(
                         // Not a refusal either: the controller continues when it can.
                         ErrorCode.UNKNOWN_OUTCOME,
-                        "Resource " + resource.name() + " is blocked at " + resource.partitions() + " of "
-                                + resource.planned() + " partitions: " + NewPartitions.whyNot(resource, brokers)
+                        blocked(resource) + ": " + NewPartitions.whyNot(resource, brokers)
                                 + "; start more brokers, or delete it."));
     }
 }

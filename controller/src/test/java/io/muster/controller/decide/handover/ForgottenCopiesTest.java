@@ -3,7 +3,9 @@ package io.muster.controller.decide.handover;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.muster.controller.decide.resource.AlterResource;
 import io.muster.controller.decide.resource.CreateResource;
+import io.muster.controller.decide.resource.GrowResource;
 import io.muster.controller.explain.DataProblems;
 import io.muster.log.v1.ResourceCopies;
 import io.muster.log.v1.StateKind;
@@ -88,6 +90,29 @@ class ForgottenCopiesTest {
 
         assertThat(reports(spare, copies("d", id, 1))).hasSize(1);
         assertThatThrownBy(() -> cluster.alter(grow)).hasMessageContaining("may be on broker " + spare);
+    }
+
+    @Test
+    void aGrowthThatTheBackupInterruptedDoesNotContinueOverLostPartitions() {
+        List.of(1, 2, 3).forEach(this::reports);
+        resumeFromFirst();
+        cluster.decider.pieceBytes(40);
+        cluster.decider.runOnePiece(new AlterResource(
+                AlterResourceRequest.newBuilder().setName("d").setPartitions(50).build()));
+        cluster.restore(cluster.decider.image());
+        new FakeReports(cluster);
+        List.of(1, 2, 3).forEach(cluster::unfence);
+        GrowResource resumed = new GrowResource(id);
+        reports(first);
+        reports(second);
+        assertThatThrownBy(() -> cluster.decider.run(resumed)).hasMessageContaining("may be on broker " + spare);
+
+        assertThat(reports(spare, copies("d", id, 49))).hasSize(1);
+        assertThatThrownBy(() -> cluster.decider.run(resumed)).hasMessageContaining("may be on broker " + spare);
+
+        reports(spare);
+        cluster.decider.run(resumed);
+        assertThat(cluster.decider.image().partitionCount()).isEqualTo(50);
     }
 
     @Test
