@@ -110,6 +110,8 @@ final class Reports {
             FailedPartitions.Kind kind =
                     replica.target().leads() ? FailedPartitions.Kind.TIMEOUT : FailedPartitions.Kind.REPLICA;
             vitals.rollout().failed(replica, kind, overdue.problem(), nowNs);
+        } else if (overdue != null && replica.target().leads()) {
+            vitals.rollout().blockedByRelease(replica, nowNs);
         }
         vitals.rollout().update(replica, nowNs);
     }

@@ -149,6 +149,14 @@ final class RolloutGate {
         }
     }
 
+    /** A leadership cannot begin because the previous one does not end. That alone is no sign of a broken version, but it fails a retry. */
+    void blockedByRelease(LocalReplica replica, long nowNs) {
+        ResourceTrial trial = trials.get(replica.partition().resourceId());
+        if (trial != null) {
+            trial.failed(replica, Kind.TIMEOUT, true, nowNs);
+        }
+    }
+
     // ---- the controller
 
     void registered(Registered answer) {

@@ -12,6 +12,8 @@ import io.muster.rpc.v1.RolloutStatus.State;
 import io.muster.rpc.v1.RolloutVerdict;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The rules that need exact control of the calls. {@code RolloutGateSimulationTest} has those that involve other brokers. */
 class RolloutGateTest {
@@ -119,6 +121,49 @@ class RolloutGateTest {
 
         assertThat(after(33_000)).isEqualTo(State.FAILED);
         assertThat(rig.core.rollout().getProblem()).contains("lead has not returned");
+    }
+
+    /** Its ownership of orders/0 ends with a call or an action that hangs, and it gets the partition again. */
+    private void hangAndRegain(boolean hangsInAction, Runnable meanwhile) {
+        if (hangsInAction) {
+            var unused = rig.owned().hold();
+        }
+        rig.apply(rig.log.change("orders", edit -> edit.leader(PartitionState.NONE)));
+        if (hangsInAction) {
+            rig.returnAll();
+        }
+        meanwhile.run();
+        rig.passWithLease(12_000);
+        rig.apply(rig.log.change("orders", edit -> edit.leader(ME)));
+    }
+
+    /** Otherwise it would ask for the partition again at once, and keep interrupting the broker that can serve it. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRetryFailsIfTheLastOwnershipDoesNotEnd(boolean hangsInAction) {
+        join();
+        offer("orders");
+        rig.returnAll();
+        RolloutVerdict.Failure.Builder failure = judgeOrders();
+        ((OwnershipHandle) rig.owned()).jobEnded("no such column");
+        assertThat(after(1_000)).isEqualTo(State.FAILED);
+
+        hangAndRegain(hangsInAction, () -> failure.setServedElsewhere(true));
+
+        assertThat(after(8_000)).isEqualTo(State.FAILED_AGAIN);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anOwnershipThatEndsLateIsNoFailureByItself(boolean hangsInAction) {
+        join();
+        offer("orders");
+        rig.returnAll();
+        judgeOrders();
+
+        hangAndRegain(hangsInAction, () -> {});
+
+        assertThat(after(8_000)).isIn(State.WAITING, State.PROVISIONAL);
     }
 
     @Test
