@@ -547,6 +547,8 @@ class LastCopyTest {
                 .isNotNull();
         c.restore(c.decider.image());
         IntStream.of(1, 2, 3, 4).forEach(c::unfence);
+        IntStream.of(1, 2, 3, 4)
+                .forEach(id -> c.decider.run(new RecordInventory(id, c.decider.epoch(id), List.of(), false)));
 
         c.decider.run(new GrowResource(c.at(0).resource().id()));
 
