@@ -62,6 +62,7 @@ public final class CheckpointQueue {
 
         private final Map<Long, CheckpointSave> urgent = new LinkedHashMap<>();
         private long bytes;
+        private long highestSequence;
         private boolean isClosed;
 
         private Sender(int broker, long brokerEpoch, Consumer<CheckpointResults> results) {
@@ -70,7 +71,10 @@ public final class CheckpointQueue {
             this.results = results;
         }
 
-        /** Returns false if too many saves wait. */
+        /**
+         * Returns false if too many saves wait. A repeat of a save that is already submitted is ignored: the broker acts on the first
+         * result, and a second decision could store a save that the first has rejected.
+         */
         boolean add(List<CheckpointSave> saves) {
             synchronized (CheckpointQueue.this) {
                 if (bytes
@@ -80,7 +84,13 @@ public final class CheckpointQueue {
                         > BYTES_PER_SESSION_MAX) {
                     return false;
                 }
-                saves.forEach(this::park);
+                long seen = highestSequence; // the first message of a session repeats saves in any order
+                for (CheckpointSave save : saves) {
+                    if (save.getSequence() > seen || ordinary.containsKey(save.getSequence())) {
+                        park(save);
+                    }
+                    highestSequence = Math.max(highestSequence, save.getSequence());
+                }
             }
             wake.run();
             return true;

@@ -108,6 +108,29 @@ class CheckpointQueueTest {
     }
 
     @Test
+    void aRepeatThatCrossesItsResultIsNotDecidedAgain() {
+        CheckpointQueue.Sender sender = sender(1);
+        CheckpointSave save = saves(1, 1).get(0);
+        sender.add(List.of(save));
+        pass(1);
+
+        sender.add(List.of(save.toBuilder().setUrgent(true).build()));
+        pass(200);
+
+        assertThat(batches).hasSize(1);
+    }
+
+    @Test
+    void aNewSessionRepeatsItsSavesInAnyOrder() {
+        List<CheckpointSave> saves = saves(2, 1);
+
+        sender(1).add(List.of(saves.get(1), saves.get(0)));
+        pass(1);
+
+        assertThat(batches.get(0).reports().get(0).saves()).hasSameElementsAs(saves);
+    }
+
+    @Test
     void aFailedBatchIsRetriedAfterAPauseUntilItsSessionEnds() {
         CheckpointQueue.Sender sender = sender(1);
         isOverloaded = true;
