@@ -61,6 +61,7 @@ public final class CheckpointQueue {
         private final Map<Long, CheckpointSave> ordinary = new LinkedHashMap<>();
 
         private final Map<Long, CheckpointSave> urgent = new LinkedHashMap<>();
+        private final Map<Long, CheckpointSave> submitted = new LinkedHashMap<>();
         private long bytes;
         private long highestSequence;
         private boolean isClosed;
@@ -72,8 +73,8 @@ public final class CheckpointQueue {
         }
 
         /**
-         * Returns false if too many saves wait. A repeat of a save that is already submitted is ignored: the broker acts on the first
-         * result, and a second decision could store a save that the first has rejected.
+         * Returns false if too many saves wait. A repeat of a save that is already submitted counts only if its batch fails: the broker acts on
+         * the first result, and a second decision could store a save that the first has rejected.
          */
         boolean add(List<CheckpointSave> saves) {
             synchronized (CheckpointQueue.this) {
@@ -88,6 +89,8 @@ public final class CheckpointQueue {
                 for (CheckpointSave save : saves) {
                     if (save.getSequence() > seen || ordinary.containsKey(save.getSequence())) {
                         park(save);
+                    } else {
+                        submitted.replace(save.getSequence(), save);
                     }
                     highestSequence = Math.max(highestSequence, save.getSequence());
                 }
@@ -174,6 +177,7 @@ public final class CheckpointQueue {
             while (taken < turnEnd && waiting.hasNext()) {
                 CheckpointSave save = waiting.next();
                 waiting.remove();
+                sender.submitted.put(save.getSequence(), save);
                 batch.computeIfAbsent(sender, unused -> new ArrayList<>()).add(save);
                 taken += save.getSerializedSize();
                 sender.bytes -= save.getSerializedSize();
@@ -193,8 +197,11 @@ public final class CheckpointQueue {
         synchronized (this) {
             isBatchInProgress = false;
             backsOff = error != null;
-            if (error != null) {
-                batch.forEach((sender, saves) -> saves.forEach(sender::park));
+            for (Sender sender : batch.keySet()) {
+                if (error != null) {
+                    sender.submitted.values().forEach(sender::park);
+                }
+                sender.submitted.clear();
             }
         }
         if (results != null) {

@@ -28,6 +28,7 @@ class CheckpointQueueTest {
                 public <R> CompletionStage<R> submit(Command<R> command) {
                     SaveCheckpoints batch = (SaveCheckpoints) command;
                     batches.add(batch);
+                    duringBatch.run();
                     return isOverloaded
                             ? CompletableFuture.failedStage(new MusterException(ErrorCode.OVERLOADED, "busy"))
                             : CompletableFuture.completedStage((R) batch.reports().stream()
@@ -36,6 +37,7 @@ class CheckpointQueueTest {
                 }
             },
             () -> {});
+    private Runnable duringBatch = () -> {};
     private boolean isOverloaded;
     private long nowNs;
     private long sequence;
@@ -118,6 +120,20 @@ class CheckpointQueueTest {
         pass(200);
 
         assertThat(batches).hasSize(1);
+    }
+
+    @Test
+    void aSaveThatBecameUrgentDuringAFailedBatchIsRetriedAsUrgent() {
+        CheckpointQueue.Sender sender = sender(1);
+        CheckpointSave save = saves(1, 1).get(0);
+        CheckpointSave urgent = save.toBuilder().setUrgent(true).build();
+        isOverloaded = true;
+        duringBatch = () -> sender.add(List.of(urgent));
+
+        sender.add(List.of(save));
+        pass(150);
+
+        assertThat(batches.get(1).reports().get(0).saves()).containsExactly(urgent);
     }
 
     @Test
