@@ -38,23 +38,28 @@ import java.util.stream.Collectors;
 public record SetPolicy(AlterResourceRequest request) implements AdminCommand<CreateResourceReply> {
     /** True if the request names nothing that belongs to the policy. */
     boolean isEmpty() {
-        return !request.hasReplicas()
-                && !request.getAcceptLoss()
-                && !request.hasRequiredTags()
-                && !request.hasProofOfDeath()
-                && !request.hasWeight()
-                && !request.hasPaused()
-                && !request.hasFailures()
-                && request.getPropertiesCount() == 0
-                && request.getRemovedPropertiesCount() == 0
-                && !request.hasColocateWith()
-                && !request.hasApartFrom();
+        return !request.hasPaused() && !request.getAcceptLoss() && !changesMoreThanPause();
+    }
+
+    private boolean changesMoreThanPause() {
+        return request.hasReplicas()
+                || request.hasRequiredTags()
+                || request.hasProofOfDeath()
+                || request.hasWeight()
+                || request.hasFailures()
+                || request.getPropertiesCount() > 0
+                || request.getRemovedPropertiesCount() > 0
+                || request.hasColocateWith()
+                || request.hasApartFrom();
     }
 
     @Override
     public Decision<CreateResourceReply> decide(MetadataImage image, DecisionContext context) {
-        Resource old = ResourceChecks.alterable(image, request.getName());
         boolean resumes = request.hasPaused() && !request.getPaused();
+        // After a restore, a growth can wait for an operator. The partitions that exist must not wait with it.
+        Resource old = image.resource(request.getName())
+                .filter(resource -> resource.isGrowing() && resumes && !changesMoreThanPause())
+                .orElseGet(() -> ResourceChecks.alterable(image, request.getName()));
         if (request.getAcceptLoss() && !resumes) {
             throw refusal().invalid("only a resume can accept data loss");
         }

@@ -92,8 +92,7 @@ class ForgottenCopiesTest {
         assertThatThrownBy(() -> cluster.alter(grow)).hasMessageContaining("may be on broker " + spare);
     }
 
-    @Test
-    void aGrowthThatTheBackupInterruptedDoesNotContinueOverLostPartitions() {
+    private void restoreDuringGrowth() {
         List.of(1, 2, 3).forEach(this::reports);
         resumeFromFirst();
         cluster.decider.pieceBytes(40);
@@ -102,6 +101,33 @@ class ForgottenCopiesTest {
         cluster.restore(cluster.decider.image());
         new FakeReports(cluster);
         List.of(1, 2, 3).forEach(cluster::unfence);
+    }
+
+    @Test
+    void theExistingPartitionsAreResumedWhileTheGrowthIsBlocked() {
+        restoreDuringGrowth();
+        reports(first);
+        reports(second);
+        reports(spare, copies("d", id, 49));
+        AlterResourceRequest.Builder resume =
+                AlterResourceRequest.newBuilder().setPaused(false).setAcceptLoss(true);
+        assertThatThrownBy(() -> cluster.alter(resume.clone().setReplicas(3)))
+                .hasMessageContaining("still being created");
+
+        cluster.alter(resume);
+        cluster.decider.run(new GrantLeaderless());
+
+        assertThat(cluster.at(0).leader()).isIn(first, second);
+        assertThatThrownBy(() -> cluster.decider.run(new GrowResource(id)))
+                .hasMessageContaining("may be on broker " + spare);
+        reports(spare);
+        cluster.decider.run(new GrowResource(id));
+        assertThat(cluster.at(49).leader()).isPositive();
+    }
+
+    @Test
+    void aGrowthThatTheBackupInterruptedDoesNotContinueOverLostPartitions() {
+        restoreDuringGrowth();
         GrowResource resumed = new GrowResource(id);
         reports(first);
         reports(second);
