@@ -15,6 +15,7 @@ import io.muster.rpc.v1.CanStopReply;
 import io.muster.rpc.v1.CanStopRequest;
 import io.muster.rpc.v1.ChangeOptions;
 import io.muster.rpc.v1.CreateResourceRequest;
+import io.muster.rpc.v1.DescribeFeaturesReply;
 import io.muster.rpc.v1.DescribeFeaturesRequest;
 import io.muster.rpc.v1.DescribeNodeReply;
 import io.muster.rpc.v1.DescribeNodeRequest;
@@ -419,15 +420,16 @@ final class ProcessCluster extends ObservedCluster implements AutoCloseable {
                         .orElse(false));
     }
 
+    DescribeFeaturesReply features() {
+        return controller(stub -> stub.describeFeatures(DescribeFeaturesRequest.getDefaultInstance()));
+    }
+
     /** Waits until the node reports this as its newest format level, which identifies the release that it runs. */
     void awaitNewestLevel(int id, int level) {
         awaitThat(
                 "node " + id + " reads format level " + level + " at most",
-                () ->
-                        controller(stub -> stub.describeFeatures(DescribeFeaturesRequest.getDefaultInstance()))
-                                .getNodesList()
-                                .stream()
-                                .anyMatch(node -> node.getId() == id && node.getMaxFormatLevel() == level));
+                () -> features().getNodesList().stream()
+                        .anyMatch(node -> node.getId() == id && node.getMaxFormatLevel() == level));
     }
 
     @Override

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.muster.client.MusterClient;
 import io.muster.metadata.record.Feature;
 import io.muster.metadata.record.LogCodec;
-import io.muster.rpc.v1.DescribeFeaturesRequest;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -66,9 +65,7 @@ class UpgradeIT {
                 assertThat(early.exitCode()).as(early.all()).isNotZero();
                 assertThat(early.err()).contains("Node 4 can read format level " + level + " at most. Upgrade it.");
             }
-            assertThat(cluster.controller(stub -> stub.describeFeatures(DescribeFeaturesRequest.getDefaultInstance()))
-                            .getFormatLevel())
-                    .isEqualTo(level);
+            assertThat(cluster.features().getFormatLevel()).isEqualTo(level);
 
             for (int id = 1; id <= 3; id++) {
                 replace(cluster, id, old, id == 2);

@@ -10,7 +10,6 @@ import io.muster.it.soak.ReplicatedExample;
 import io.muster.it.soak.ReplicatedExample.Writes;
 import io.muster.it.soak.SoakReport;
 import io.muster.metadata.record.LogCodec;
-import io.muster.rpc.v1.DescribeFeaturesRequest;
 import io.muster.rpc.v1.FinalizeFeaturesRequest;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -72,8 +71,7 @@ class UpgradeUnderWritesIT {
     }
 
     private static int formatLevel(ProcessCluster cluster) {
-        return cluster.controller(stub -> stub.describeFeatures(DescribeFeaturesRequest.getDefaultInstance()))
-                .getFormatLevel();
+        return cluster.features().getFormatLevel();
     }
 
     private record Deploys(ProcessCluster cluster, SoakCluster nodes, Writes writes) {
