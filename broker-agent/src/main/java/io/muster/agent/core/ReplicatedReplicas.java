@@ -15,6 +15,7 @@ import io.muster.metadata.image.ImageDelta;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.image.broker.HandledResources;
 import io.muster.metadata.record.Feature;
 import io.muster.routes.Routes;
 import java.util.ArrayList;
@@ -116,7 +117,7 @@ final class ReplicatedReplicas {
         }
     }
 
-    /** The partitions that have a replica on a broker whose process, state or endpoints the batch has changed; all at a new format level. */
+    /** The partitions that have a replica on a broker whose process, state, workload or endpoints the batch has changed; all at a new format level. */
     List<PartitionState> indirectlyChanged(Applied applied) {
         if (all.isEmpty()) {
             return List.of();
@@ -130,6 +131,7 @@ final class ReplicatedReplicas {
                     && is != null
                     && (was.epoch() != is.epoch()
                             || was.state() != is.state()
+                            || !was.workload().equals(is.workload())
                             || !was.endpoints().equals(is.endpoints()))) {
                 changed.add(is.id());
             }
@@ -182,8 +184,14 @@ final class ReplicatedReplicas {
                 && (Generation.isUnconfirmed(state, image.nextOffset())
                         || Arrays.stream(state.readyBrokers())
                                 .noneMatch(id -> image.broker(id)
-                                        .filter(broker -> !broker.isFenced())
+                                        .filter(broker -> canRun(broker, state))
                                         .isPresent()));
+    }
+
+    private static boolean canRun(Broker broker, PartitionState state) {
+        return !broker.isFenced()
+                && !broker.workload().equals(HandledResources.NONE)
+                && !broker.workload().excludes(state.resource().name());
     }
 
     /** Gives a new ownership its ready set, if its resource is replicated. */

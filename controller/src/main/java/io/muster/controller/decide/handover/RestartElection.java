@@ -2,14 +2,18 @@ package io.muster.controller.decide.handover;
 
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.placement.CopyReports;
+import io.muster.controller.placement.Handlers;
+import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.resource.Resource;
 import io.muster.rpc.v1.CopyReport.Presence;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * Decides which replica may lead without consent after the {@link LastComplete} ones have restarted. Only an unclean stop explains a shorter
@@ -46,19 +50,32 @@ final class RestartElection {
         if (!returned.isEmpty()) {
             return new Winners(returned, true);
         }
-        List<ReportedCopy> all = Arrays.stream(state.replicas())
+        List<ReportedCopy> all = possibleHolders(state, last)
                 .filter(reports::hasReported)
                 .mapToObj(copies)
                 .toList();
         // A replica that was opened empty may have been filled by replication since, so its presence proves nothing.
-        if (state.readyCount() > 0
-                || (all.size() < state.replicaCount() && !maySkipAbsent(state, last, all))
+        if (possibleHolders(state, last).anyMatch(state::isReady)
+                || (all.size() < possibleHolders(state, last).count() && !maySkipAbsent(state, last, all))
                 || (state.resource().isReplicated() && !all.stream().allMatch(ReportedCopy::hasAnswered))) {
             return Winners.NONE;
         }
         List<ReportedCopy> holders =
                 all.stream().filter(copy -> !copy.isEmpty(state)).toList();
         return holders.isEmpty() ? withoutData(state, last, all) : newest(state, last, all, holders);
+    }
+
+    private IntStream possibleHolders(PartitionState state, LastComplete last) {
+        return Arrays.stream(state.replicas()).filter(id -> last.contains(id) || !hasNeverRun(id, state.resource()));
+    }
+
+    /** True if the broker's process is older than the resource, and lacks its code. A restored log may have lost a later registration. */
+    private boolean hasNeverRun(int id, Resource resource) {
+        return image.broker(id)
+                .filter(broker -> broker.epoch() < resource.id()
+                        && Generation.of(resource.id()) == Generation.of(image.nextOffset())
+                        && !Handlers.handles(image, id, resource))
+                .isPresent();
     }
 
     /** A position outranks the list of stored partitions. Without one the list counts, because no {@code prepare} has created the files. */
@@ -89,13 +106,13 @@ final class RestartElection {
         return mayStart ? new Winners(brokers(all), false) : Winners.NONE;
     }
 
-    private static Winners newest(
+    private Winners newest(
             PartitionState state, LastComplete last, List<ReportedCopy> all, List<ReportedCopy> holders) {
         if (!isLossExplained(state, last, all)) {
             return Winners.NONE;
         }
         if (!holders.stream().allMatch(copy -> copy.end().hasPosition())) {
-            return state.replicaCount() == 1 && holders.get(0).mayHaveData()
+            return possibleHolders(state, last).count() == 1 && holders.get(0).mayHaveData()
                     ? new Winners(brokers(holders), false)
                     : Winners.NONE;
         }
@@ -124,7 +141,7 @@ final class RestartElection {
                         last.unflushed().contains(copy.broker()) && copy.end().hasPosition() && copy.mayHaveData())
                 .toList());
         return !returned.isEmpty()
-                && Arrays.stream(state.replicas())
+                && possibleHolders(state, last)
                         .filter(id -> !reports.hasReported(id))
                         .allMatch(id -> !last.contains(id)
                                 && returned.stream()

@@ -37,7 +37,11 @@ final class DurableCluster {
     }
 
     DurableCluster(int brokers, int partitions, int replicas, FailurePolicy.Builder failures) {
-        decider = Decider.cluster(brokers);
+        this(Decider.cluster(brokers), partitions, replicas, failures);
+    }
+
+    DurableCluster(Decider decider, int partitions, int replicas, FailurePolicy.Builder failures) {
+        this.decider = decider;
         decider.run(new CreateResource(CreateResourceRequest.newBuilder()
                 .setName("d")
                 .setPartitions(partitions)

@@ -31,6 +31,9 @@ class CompleteListClusterTest {
     @TempDir
     Path dir;
 
+    @TempDir
+    Path otherDir;
+
     private final class Store implements Workload {
         @Override
         public void prepare(Partition partition) throws RetryLater {
@@ -86,6 +89,22 @@ class CompleteListClusterTest {
 
         restart(cluster, rightFolder);
         cluster.await(() -> served.contains(0));
+    }
+
+    @MusterTest(nodes = 2)
+    void aPartitionWithoutFilesDoesNotWaitForABrokerThatNeverHadItsCode(TestCluster cluster) {
+        preparable = 1;
+        cluster.data(node -> node == 1
+                        ? DataDirectory.forced(dir).storedExactly(folder)
+                        : DataDirectory.forced(otherDir).storedExactly(Set.of()))
+                .joinAll(node -> Workloads.byResource(Map.of(node == 1 ? "store" : "other", new Store())));
+        Answers.await(
+                cluster.admin().ensureResource("store", ResourceSpec.of(2, 2).replicated(2)));
+        cluster.await(() -> served.contains(0));
+
+        restart(cluster, rightFolder);
+
+        cluster.await(() -> served.size() == 2);
     }
 
     @MusterTest(nodes = 1)
