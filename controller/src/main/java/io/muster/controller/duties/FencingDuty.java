@@ -114,7 +114,7 @@ final class FencingDuty {
                 done -> {
                     backOff.succeeded(id);
                     if (!done && failed.lease() != null) {
-                        failures.fencingFailed(id, failed.epoch(), nowNs); // its lease may have been renewed
+                        failures.fencingFailed(failed, nowNs); // its lease may have been renewed
                     } else {
                         events.onFenced(failed.kind(), failed.sinceNs());
                     }
@@ -123,7 +123,7 @@ final class FencingDuty {
                     backOff.ended(id);
                     if (Errors.code(error) != ErrorCode.UNKNOWN_OUTCOME) {
                         Errors.tell(LOG, error, "Could not fence broker " + id);
-                        failures.fencingFailed(id, failed.epoch(), backOff.failed(id, nowNs));
+                        failures.fencingFailed(failed, backOff.failed(id, nowNs));
                     }
                 });
     }

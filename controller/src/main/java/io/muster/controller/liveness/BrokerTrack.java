@@ -1,7 +1,9 @@
 package io.muster.controller.liveness;
 
 import io.muster.client.locate.Reachability;
+import io.muster.controller.decide.handover.ExpiredLease;
 import io.muster.log.v1.BrokerState;
+import io.muster.log.v1.CauseKind;
 import io.muster.metadata.image.broker.Broker;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -76,8 +78,9 @@ final class BrokerTrack {
     RenewalSink sink;
 
     int waiting;
-    /** It is to be fenced: no lease until it is, or until that has failed. */
-    boolean fencingDecided;
+    /** It is to be fenced: no lease until it is, or until this very decision has failed. */
+    @Nullable
+    FencingDecision fencing;
 
     /** A fence that was rejected is not retried before this. */
     volatile long fenceRetryNs;
@@ -122,6 +125,15 @@ final class BrokerTrack {
 
     boolean isLive() {
         return state == BrokerState.UNFENCED || state == BrokerState.STOPPING;
+    }
+
+    boolean isToBeFenced() {
+        return fencing != null;
+    }
+
+    FencingDecision decideFence(CauseKind kind, String reason, long sinceNs, @Nullable ExpiredLease lease) {
+        fencing = new FencingDecision(id, epoch, kind, reason, sinceNs, lease);
+        return fencing;
     }
 
     synchronized boolean hasSession() {

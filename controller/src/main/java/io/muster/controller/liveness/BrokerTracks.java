@@ -178,7 +178,7 @@ final class BrokerTracks {
                 track.requiredOffset = Math.max(track.requiredOffset, offset + 1);
             }
             if (wasLive && !track.isLive()) {
-                track.fencingDecided = false;
+                track.fencing = null;
                 track.renewed = false;
                 track.lacksSession = false;
                 track.proof = null;

@@ -19,7 +19,7 @@ final class ControllerLeases implements LeaseProtocol {
         BrokerTrack track = heartbeat.track();
         MetadataImage image = tracks.image;
         boolean isEligible = track.isLive()
-                && !track.fencingDecided
+                && !track.isToBeFenced()
                 && !tracks.isWithheld(track)
                 && !track.mustLoseLease()
                 && heartbeat.appliedOffset() >= track.requiredOffset;

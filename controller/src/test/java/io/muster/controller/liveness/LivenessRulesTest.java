@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.muster.controller.Note;
 import io.muster.controller.Rig;
 import io.muster.controller.decide.cluster.LiftHold;
+import io.muster.controller.decide.membership.FenceBroker;
 import io.muster.controller.decide.membership.SetFence;
 import io.muster.controller.runtime.ControllerEvents;
 import io.muster.log.v1.BrokerState;
@@ -103,6 +104,39 @@ class LivenessRulesTest {
         rig.pass(500);
         assertThat(rig.brokerState(2).isFenced()).isTrue();
         assertThat(rig.brokerState(2).reason()).containsIgnoringCase("no heartbeat for 3000 ms");
+    }
+
+    @Test
+    void theFailureOfAnEarlierFenceRenewsNoLeaseDuringALaterOne() {
+        useControllerLeases();
+        Rig.Client client = rig.client(2);
+        FencingDecision earlier = decideFenceForSilence();
+        rig.loopStalled = false;
+        rig.ask(new FenceBroker(2, client.epoch, earlier.kind(), earlier.reason()));
+        beating(1000, client);
+        assertThat(rig.brokerState(2).isUnfenced()).isTrue();
+        FencingDecision later = decideFenceForSilence();
+        long renewals = client.renewals();
+
+        rig.controller.liveness().failures().fencingFailed(earlier, rig.nowNs);
+        beating(1000, client);
+        assertThat(client.renewals()).isEqualTo(renewals);
+
+        rig.controller.liveness().failures().fencingFailed(later, rig.nowNs);
+        beating(1000, client);
+        assertThat(client.renewals()).isGreaterThan(renewals);
+    }
+
+    /** Takes the decision in place of the loop, which stays stalled. */
+    private FencingDecision decideFenceForSilence() {
+        rig.loopStalled = true;
+        rig.pass(3100);
+        List<FencingDecision> decisions = rig.controller
+                .liveness()
+                .failures()
+                .brokersToFence(rig.nowNs, rig.log.image().clockMs());
+        assertThat(decisions).hasSize(1);
+        return decisions.get(0);
     }
 
     @Test
