@@ -3,6 +3,7 @@ package io.muster.controller.decide.resource;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.Refusal;
 import io.muster.controller.decide.Sentences;
+import io.muster.log.v1.OperationKind;
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
@@ -32,6 +33,7 @@ final class ForgottenData {
                 }
             }
             holders.retainAll(awaited); // the others have orphans of a resource that was deleted
+            awaited.removeIf(id -> isBeingRemoved(image, id));
         }
         if (!holders.isEmpty()) {
             throw refusal.conflict(
@@ -43,6 +45,15 @@ final class ForgottenData {
             throw refusal.retry("data that the metadata has lost may be on " + Sentences.brokers(awaited)
                     + "; retry when each has started, or remove it with 'muster brokers remove'");
         }
+    }
+
+    /** Waiting for the end of a removal could block both, because the replicas of a growing resource do not move. */
+    private static boolean isBeingRemoved(MetadataImage image, int broker) {
+        return image.broker(broker).orElseThrow().isFenced()
+                && image.operations()
+                        .openOn(broker)
+                        .filter(operation -> operation.getKind() == OperationKind.REMOVE)
+                        .isPresent();
     }
 
     private static boolean hasForgotten(Broker broker, String name, int from) {

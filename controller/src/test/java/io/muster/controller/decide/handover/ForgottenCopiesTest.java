@@ -7,6 +7,7 @@ import io.muster.controller.decide.resource.AlterResource;
 import io.muster.controller.decide.resource.CreateResource;
 import io.muster.controller.decide.resource.GrowResource;
 import io.muster.controller.explain.DataProblems;
+import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.ResourceCopies;
 import io.muster.log.v1.StateKind;
 import io.muster.rpc.v1.AlterResourceRequest;
@@ -92,15 +93,16 @@ class ForgottenCopiesTest {
         assertThatThrownBy(() -> cluster.alter(grow)).hasMessageContaining("may be on broker " + spare);
     }
 
-    private void restoreDuringGrowth() {
+    private FakeReports restoreDuringGrowth() {
         List.of(1, 2, 3).forEach(this::reports);
         resumeFromFirst();
         cluster.decider.pieceBytes(40);
         cluster.decider.runOnePiece(new AlterResource(
                 AlterResourceRequest.newBuilder().setName("d").setPartitions(50).build()));
         cluster.restore(cluster.decider.image());
-        new FakeReports(cluster);
+        FakeReports restored = new FakeReports(cluster);
         List.of(1, 2, 3).forEach(cluster::unfence);
+        return restored;
     }
 
     @Test
@@ -139,6 +141,25 @@ class ForgottenCopiesTest {
         reports(spare);
         cluster.decider.run(resumed);
         assertThat(cluster.decider.image().partitionCount()).isEqualTo(50);
+    }
+
+    @Test
+    void aGrowthAndTheRemovalOfALostBrokerBothComplete() {
+        FakeReports restored = restoreDuringGrowth();
+        restored.silent.add(second);
+        cluster.kill(second);
+        reports(first);
+        reports(spare);
+        cluster.alter(AlterResourceRequest.newBuilder().setPaused(false).setAcceptLoss(true));
+        GrowResource resumed = new GrowResource(id);
+        assertThatThrownBy(() -> cluster.decider.run(resumed)).hasMessageContaining("may be on broker " + second);
+
+        cluster.start(OperationKind.REMOVE, second, true);
+        cluster.decider.run(resumed);
+        cluster.decider.settle();
+
+        assertThat(cluster.decider.image().partitionCount()).isEqualTo(50);
+        assertThat(cluster.decider.image().broker(second)).isEmpty();
     }
 
     @Test
