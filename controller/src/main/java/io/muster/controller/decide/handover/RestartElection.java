@@ -156,8 +156,14 @@ final class RestartElection {
     String describeReplicas(PartitionState state) {
         return Arrays.stream(state.replicas())
                 .mapToObj(ReportedCopy.finder(reports, state))
-                .map(copy ->
-                        reports.hasReported(copy.broker()) ? copy.describe() : "broker " + copy.broker() + " (down)")
+                .map(copy -> describe(copy, state.resource()))
                 .collect(Collectors.joining(", "));
+    }
+
+    private String describe(ReportedCopy copy, Resource resource) {
+        if (hasNeverRun(copy.broker(), resource)) {
+            return "broker " + copy.broker() + " (never had the code)";
+        }
+        return reports.hasReported(copy.broker()) ? copy.describe() : "broker " + copy.broker() + " (down)";
     }
 }
