@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -54,11 +55,19 @@ final class AdminCalls implements AutoCloseable {
 
     <T> CompletionStage<@Nullable Void> stream(
             BiConsumer<AdminServiceStub, StreamObserver<T>> question, Consumer<T> out) {
-        return CompletableFuture.runAsync(() -> call().stream(question, out), threads);
+        return start(() -> CompletableFuture.runAsync(() -> call().stream(question, out), threads));
     }
 
     <T> CompletionStage<T> run(Supplier<T> work) {
-        return CompletableFuture.supplyAsync(() -> Objects.requireNonNull(work.get()), threads);
+        return start(() -> CompletableFuture.supplyAsync(() -> Objects.requireNonNull(work.get()), threads));
+    }
+
+    private static <T extends @Nullable Object> CompletionStage<T> start(Supplier<CompletableFuture<T>> submit) {
+        try {
+            return submit.get();
+        } catch (RejectedExecutionException e) {
+            return CompletableFuture.failedFuture(ControllerCall.clientClosed(e));
+        }
     }
 
     ControllerCall call() {

@@ -544,7 +544,7 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
                 .withDeadline(controller.getCallOptions().getDeadline());
     }
 
-    /** Cancels all running calls. */
+    /** Cancels all running calls. They and all later ones fail with a {@link MusterException}. */
     @Override
     public void close() {
         calls.close();

@@ -17,6 +17,7 @@ import io.muster.rpc.v1.DescribeNodeRequest;
 import io.muster.rpc.v1.NodeServiceGrpc;
 import io.muster.text.Lengths;
 import java.time.Duration;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
@@ -86,6 +87,20 @@ public final class ControllerCall {
      *     TIMED_OUT if the controller does not answer in time, otherwise the controller's own refusal
      */
     public <T> T ask(Function<AdminServiceBlockingStub, T> call) {
+        try {
+            return askUntilDeadline(call);
+        } catch (RejectedExecutionException e) {
+            throw clientClosed(e);
+        }
+    }
+
+    /** The error of a call that a thread of its client has rejected, which happens only after that client is closed. */
+    public static MusterException clientClosed(RejectedExecutionException e) {
+        return new MusterException(
+                ErrorCode.FAILED_PRECONDITION, "The client, or the member that it belongs to, is closed.", e);
+    }
+
+    private <T> T askUntilDeadline(Function<AdminServiceBlockingStub, T> call) {
         while (true) {
             HostPort known = cluster.checkedController();
             HostPort target = known == null ? find() : known;
@@ -258,7 +273,7 @@ public final class ControllerCall {
             if (!cluster.isMember(known, reply) || !cluster.noteOffset(reply)) {
                 cluster.controller = null;
             }
-        } catch (StatusRuntimeException e) {
+        } catch (StatusRuntimeException | RejectedExecutionException e) {
             cluster.controller = null; // the search that follows reports the failure
         }
     }

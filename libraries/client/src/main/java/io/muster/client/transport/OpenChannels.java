@@ -42,6 +42,8 @@ public final class OpenChannels implements AutoCloseable {
 
     private final Map<HostPort, Long> replacedNs = new ConcurrentHashMap<>();
 
+    private volatile boolean isClosed;
+
     public OpenChannels(Channels channels) {
         this.channels = channels;
         // Calls that are under way end over the old connection.
@@ -50,10 +52,14 @@ public final class OpenChannels implements AutoCloseable {
 
     /**
      * The channel to {@code address}. After a failed connection attempt or a timeout, the next call uses a new connection, so it waits for
-     * neither gRPC's reconnect backoff nor TCP's retransmission backoff. Calls in progress keep the old connection.
+     * neither gRPC's reconnect backoff nor TCP's retransmission backoff. Calls in progress keep the old connection. After {@link #close}, the
+     * channel is shut down.
      */
     public ManagedChannel to(HostPort address) {
         ManagedChannel channel = open.computeIfAbsent(address, this::connect);
+        if (isClosed) {
+            return channel.shutdownNow();
+        }
         ConnectivityState state = channel.getState(false);
         long nowNs = System.nanoTime();
         boolean mayStillConnect = state == ConnectivityState.CONNECTING
@@ -93,6 +99,7 @@ public final class OpenChannels implements AutoCloseable {
     /** Cancels all calls. */
     @Override
     public void close() {
+        isClosed = true;
         endRenewal.run();
         open.values().forEach(ManagedChannel::shutdownNow);
         try {

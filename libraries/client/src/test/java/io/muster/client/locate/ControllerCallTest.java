@@ -14,6 +14,7 @@ import io.muster.client.MusterAdmin;
 import io.muster.client.status.StatusWatch;
 import io.muster.client.transport.Channels;
 import io.muster.config.ports.FreePorts;
+import io.muster.error.MusterException;
 import io.muster.net.HostPort;
 import io.muster.rpc.v1.ChangeOptions;
 import io.muster.rpc.v1.DescribeNodeReply;
@@ -33,6 +34,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
@@ -58,6 +60,21 @@ class ControllerCallTest {
 
             assertThat(reply).isEqualTo("answered");
             assertThat(calls).hasValue(2);
+        } finally {
+            node.shutdownNow().awaitTermination();
+        }
+    }
+
+    /** gRPC throws this if the client's event loop ends while a call starts. */
+    @Test
+    void aCallThatStartsDuringTheCloseFailsWithAMusterException() throws Exception {
+        Server node = serve(new OnlyController());
+        try (KnownCluster cluster = KnownCluster.of("127.0.0.1:" + node.getPort(), Channels.plain())) {
+            assertThatThrownBy(() -> new ControllerCall(cluster, Duration.ofSeconds(30)).ask(admin -> {
+                        throw new RejectedExecutionException("event executor terminated");
+                    }))
+                    .isInstanceOf(MusterException.class)
+                    .hasMessageContaining("is closed");
         } finally {
             node.shutdownNow().awaitTermination();
         }
