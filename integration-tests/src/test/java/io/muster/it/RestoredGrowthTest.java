@@ -1,5 +1,6 @@
 package io.muster.it;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -38,6 +39,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -66,13 +68,13 @@ class RestoredGrowthTest {
 
         @Override
         public void prepare(Partition p) {
-            disks.get(node).add(p);
+            disk(node).add(p);
             note("prepare", p);
         }
 
         @Override
         public void drop(Partition p) {
-            disks.get(node).remove(p);
+            disk(node).remove(p);
             note("drop", p);
         }
 
@@ -104,19 +106,27 @@ class RestoredGrowthTest {
         }
     }
 
+    private Muster member(int id) {
+        return requireNonNull(members.get(id));
+    }
+
+    private Set<Partition> disk(int id) {
+        return disks.computeIfAbsent(id, unused -> ConcurrentHashMap.newKeySet());
+    }
+
     private void start(int id) throws Exception {
         Muster.Builder builder = Muster.builder(layout.configFile(id))
                 .shutdownHook(false)
                 .onFailure(exit -> System.out.println("Node " + id + " exited: " + exit.reason()));
         if (id > 1) {
             builder.data(DataDirectory.forced(Files.createDirectories(dir.resolve("disk-" + id)))
-                    .storedExactly(disks.computeIfAbsent(id, unused -> ConcurrentHashMap.newKeySet())));
+                    .storedExactly(disk(id)));
         }
         members.put(id, builder.join(new Log(id)));
     }
 
     private void kill(int id) throws Exception {
-        members.remove(id).kill();
+        requireNonNull(members.remove(id)).kill();
     }
 
     private Cli muster(String words) {
@@ -127,7 +137,8 @@ class RestoredGrowthTest {
         return owners.values().stream().filter(Ownership::isValid).count();
     }
 
-    private void restoreDuringGrowth(List<Integer> gone) throws Exception {
+    @BeforeEach
+    void startCluster() throws Exception {
         layout = new ClusterLayout(
                 dir,
                 1,
@@ -145,8 +156,10 @@ class RestoredGrowthTest {
             start(id);
         }
         await().atMost(TIMEOUT)
-                .until(() ->
-                        IntStream.of(2, 3, 4).allMatch(id -> members.get(id).state() == MemberState.ACTIVE));
+                .until(() -> IntStream.of(2, 3, 4).allMatch(id -> member(id).state() == MemberState.ACTIVE));
+    }
+
+    private void restoreDuringGrowth(List<Integer> gone) throws Exception {
         try (MusterAdmin admin = MusterAdmin.connect(layout.bootstrap(1))) {
             long id = Answers.await(
                             admin.ensureResource("d", ResourceSpec.of(2, 2).replicated(1)))
@@ -202,10 +215,10 @@ class RestoredGrowthTest {
 
     private void moveForgottenCopiesAway(int... brokers) throws Exception {
         for (int id : brokers) {
-            members.remove(id).close();
-            disks.get(id).removeIf(partition -> partition.number() >= 3);
+            requireNonNull(members.remove(id)).close();
+            disk(id).removeIf(partition -> partition.number() >= 3);
             start(id);
-            await().atMost(TIMEOUT).until(() -> members.get(id).state() == MemberState.ACTIVE);
+            await().atMost(TIMEOUT).until(() -> member(id).state() == MemberState.ACTIVE);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.muster.controller.decide.handover;
 
 import static io.muster.metadata.image.PartitionState.NONE;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.controller.decide.Decider;
@@ -87,8 +88,8 @@ class UndeployedReplicaPropertyTest {
             boolean isUpgraded = random.nextInt(3) == 0;
             decider.run(new Bootstrap("cluster-a", 0, isUpgraded ? 6 : 8, null));
             IDS.forEach(id -> nodes.put(id, new Node()));
-            nodes.get(3).code = random.nextBoolean() ? OLD : HandledResources.NONE;
-            nodes.get(2).code = random.nextInt(3) == 0 ? OLD : HandledResources.ALL;
+            node(3).code = random.nextBoolean() ? OLD : HandledResources.NONE;
+            node(2).code = random.nextInt(3) == 0 ? OLD : HandledResources.ALL;
             IDS.forEach(id -> decider.join(process(id)));
             cluster = new DurableCluster(
                     decider,
@@ -98,16 +99,20 @@ class UndeployedReplicaPropertyTest {
             if (isUpgraded) {
                 decider.run(new FinalizeLevel(
                         FinalizeFeaturesRequest.getDefaultInstance(), new ClusterSoftware(Set.of(), List.of())));
-                IDS.forEach(id -> decider.run(new RecordWorkload(
-                        id, decider.epoch(id), nodes.get(id).code.toRecord())));
+                IDS.forEach(id -> decider.run(
+                        new RecordWorkload(id, decider.epoch(id), node(id).code.toRecord())));
             }
             steps.add("upgraded " + isUpgraded + " " + describe());
             decider.reports(this, this);
             decider.onApplied(this::check);
         }
 
+        Node node(int id) {
+            return requireNonNull(nodes.get(id));
+        }
+
         Registration process(int id) {
-            Node node = nodes.get(id);
+            Node node = node(id);
             return Decider.record(id, "", 100, "start-" + starts++).toBuilder()
                     .setWorkload(node.code.toRecord())
                     .setDataId(node.dataId)
@@ -129,7 +134,7 @@ class UndeployedReplicaPropertyTest {
                 return;
             }
             steps.add("   " + applied.batch().getCause().getSentence());
-            Node leader = nodes.get(after.leader());
+            Node leader = node(after.leader());
             String story = String.join("\n", steps) + "\n" + describe();
             if (applied.batch().getRecordsList().stream().anyMatch(Record::hasUncleanElection)) {
                 for (Node other : nodes.values()) {
@@ -138,7 +143,7 @@ class UndeployedReplicaPropertyTest {
                                     && other.visible().size() > leader.visible().size());
                     assertThat(other.isUp && isNewer).as(story).isFalse();
                 }
-                if (before.replicaList().stream().map(nodes::get).anyMatch(Node::hasNeverRun)) {
+                if (before.replicaList().stream().map(this::node).anyMatch(Node::hasNeverRun)) {
                     assertThat(applied.batch().getCause().getSentence())
                             .as(story)
                             .contains("(never had the code)");
@@ -162,9 +167,9 @@ class UndeployedReplicaPropertyTest {
 
         void step() {
             int id = 1 + random.nextInt(random.nextInt(6) == 0 ? 3 : 2);
-            Node node = nodes.get(id);
+            Node node = node(id);
             PartitionState s = cluster.at(0);
-            boolean isLed = s.leader() != NONE && nodes.get(s.leader()).runs();
+            boolean isLed = s.leader() != NONE && node(s.leader()).runs();
             int kind = random.nextInt(10);
             String what;
             if (!node.isUp && kind < 7) {
@@ -183,8 +188,8 @@ class UndeployedReplicaPropertyTest {
                     return;
                 } else if (s.isReady(follower)) {
                     change.addEvictedBuilder().setBrokerId(follower).setReason("it lags");
-                } else if (nodes.get(follower).runs()) {
-                    copy(nodes.get(s.leader()), nodes.get(follower));
+                } else if (node(follower).runs()) {
+                    copy(node(s.leader()), node(follower));
                     change.addAdmittedBuilder().setBrokerId(follower).setBrokerEpoch(decider.epoch(follower));
                 } else {
                     return;
@@ -196,11 +201,10 @@ class UndeployedReplicaPropertyTest {
                 what = "balance";
             } else if (isLed
                     && !s.isBelowMinReady()
-                    && Arrays.stream(s.readyBrokers())
-                            .allMatch(b -> nodes.get(b).runs())) {
-                Node leader = nodes.get(s.leader());
+                    && Arrays.stream(s.readyBrokers()).allMatch(b -> node(b).runs())) {
+                Node leader = node(s.leader());
                 leader.log.add(s.leaderEpoch());
-                Arrays.stream(s.readyBrokers()).forEach(b -> copy(leader, nodes.get(b)));
+                Arrays.stream(s.readyBrokers()).forEach(b -> copy(leader, node(b)));
                 acknowledged = List.copyOf(leader.log);
                 decider.run(new ReportWritten(
                         s.leader(),
@@ -213,7 +217,7 @@ class UndeployedReplicaPropertyTest {
             }
             steps.add(what + " -> " + describe());
             s = cluster.at(0);
-            if (s.releasing() != NONE && nodes.get(s.releasing()).isUp) {
+            if (s.releasing() != NONE && node(s.releasing()).isUp) {
                 decider.run(
                         new ReportReleased(s.releasing(), decider.epoch(s.releasing()), List.of(ReportReleased.of(s))));
             }
@@ -245,17 +249,17 @@ class UndeployedReplicaPropertyTest {
 
         @Override
         public boolean isResponding(int id) {
-            return nodes.get(id).isUp;
+            return node(id).isUp;
         }
 
         @Override
         public boolean confirmsCopy(PartitionState s, int id) {
-            return nodes.get(id).runs();
+            return node(id).runs();
         }
 
         @Override
         public boolean hasReported(int id) {
-            return nodes.get(id).isUp;
+            return node(id).isUp;
         }
 
         @Override
@@ -288,11 +292,11 @@ class UndeployedReplicaPropertyTest {
         @Override
         public List<ReplicaPosition> positions(PartitionState s) {
             return s.replicaList().stream()
-                    .filter(id -> nodes.get(id).runs())
+                    .filter(id -> node(id).runs())
                     .map(id -> ReplicaPosition.newBuilder()
                             .setBrokerId(id)
-                            .setLastEpoch(nodes.get(id).lastEpoch())
-                            .setPosition(nodes.get(id).visible().size())
+                            .setLastEpoch(node(id).lastEpoch())
+                            .setPosition(node(id).visible().size())
                             .build())
                     .toList();
         }
