@@ -412,14 +412,13 @@ public final class DecisionLoop implements Submitter, DutyQueue {
                     "Could not decide {}; nothing changed, and this node stays the controller (invariant 11).",
                     pending.command,
                     defect);
-            fail(
-                    pending,
-                    new MusterException(
-                            ErrorCode.INTERNAL,
-                            "The controller could not decide " + pending.command.name() + ": " + defect
-                                    + ". Nothing changed. This is a defect of Muster; its log on the controller has the"
-                                    + " details.",
-                            defect));
+            MusterException internal = new MusterException(
+                    ErrorCode.INTERNAL,
+                    "The controller could not decide " + pending.command.name() + ": " + defect
+                            + ". Nothing changed. This is a defect of Muster; its log on the controller has the"
+                            + " details.",
+                    defect);
+            s.afterAllSoFar(pending, () -> fail(pending, internal));
         } finally {
             events.onDecided(pending.command.name(), nowNs - pending.submittedNs, nanoClock.getAsLong() - startNs);
         }

@@ -11,21 +11,25 @@ final class PendingCommand<R> {
     final long submittedNs;
     /** It fences a broker that has failed; that broker gets no lease while this waits. */
     final boolean isFencing;
+    /** Earlier pieces of its decision are committed or in flight. */
+    final boolean isRest;
 
     PendingCommand(Command<R> command, long submittedNs, boolean isFencing) {
-        this(command, new CompletableFuture<>(), submittedNs, isFencing);
+        this(command, new CompletableFuture<>(), submittedNs, isFencing, false);
     }
 
-    private PendingCommand(Command<R> command, CompletableFuture<R> answer, long submittedNs, boolean isFencing) {
+    private PendingCommand(
+            Command<R> command, CompletableFuture<R> answer, long submittedNs, boolean isFencing, boolean isRest) {
         this.command = command;
         this.answer = answer;
         this.submittedNs = submittedNs;
         this.isFencing = isFencing;
+        this.isRest = isRest;
     }
 
     /** The same caller waits for the rest of what it asked for. */
     PendingCommand<R> withRest(Command<R> rest) {
-        return new PendingCommand<>(rest, answer, submittedNs, isFencing);
+        return new PendingCommand<>(rest, answer, submittedNs, isFencing, true);
     }
 
     void fail(MusterException error) {

@@ -181,7 +181,8 @@ final class Speculation {
             }
             boolean refused = entry == from && outcome == AppendOutcome.REFUSED;
             for (InFlightBatch inFlight : entry.unapplied) {
-                inFlight.pending.fail(refused ? refused(inFlight, why) : unknown(inFlight, why));
+                boolean changedNothing = refused && !inFlight.pending.isRest;
+                inFlight.pending.fail(changedNothing ? refused(inFlight, why) : unknown(inFlight, why));
                 inFlight.followers.forEach(f -> again.add(f.pending()));
             }
         }

@@ -50,6 +50,7 @@ public final class InMemoryMetadataLog implements MetadataLog {
     private final Deque<Promise> waiting = new ArrayDeque<>();
     private final List<CompletableFuture<Boolean>> resigning = new ArrayList<>();
     private boolean closed;
+    private boolean isBusy;
 
     InMemoryMetadataLog(InMemoryQuorum quorum, int voter, MetadataImage image, int applied, int replayEnd) {
         this.quorum = quorum;
@@ -74,7 +75,7 @@ public final class InMemoryMetadataLog implements MetadataLog {
         } catch (RuntimeException tooLarge) {
             return CompletableFuture.failedStage(tooLarge);
         }
-        if (closed || leadingTerm == 0) {
+        if (closed || leadingTerm == 0 || isBusy) {
             return CompletableFuture.completedStage(AppendOutcome.REFUSED);
         }
         Promise promise = new Promise(new Slot(leadingTerm, LogCodec.decode(ByteBuffer.wrap(bytes))));
@@ -176,6 +177,11 @@ public final class InMemoryMetadataLog implements MetadataLog {
     /** Entries of the committed log that this process has applied. */
     public int applied() {
         return applied;
+    }
+
+    /** A busy log refuses appends although it leads. */
+    public void setBusy(boolean busy) {
+        isBusy = busy;
     }
 
     /** Informs the callers that asked it to resign that nobody took over. */
