@@ -544,7 +544,10 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
                 .withDeadline(controller.getCallOptions().getDeadline());
     }
 
-    /** Cancels all running calls. They and all later ones fail with a {@link MusterException}. */
+    /**
+     * Cancels all running calls. They and all later ones fail with a {@link MusterException}. Retry a change whose outcome is unknown on another
+     * client: a closed one rejects it without knowing whether it was applied.
+     */
     @Override
     public void close() {
         calls.close();

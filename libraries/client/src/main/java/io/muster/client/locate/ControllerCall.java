@@ -97,7 +97,9 @@ public final class ControllerCall {
     /** The error of a call that a thread of its client has rejected, which happens only after that client is closed. */
     public static MusterException clientClosed(RejectedExecutionException e) {
         return new MusterException(
-                ErrorCode.FAILED_PRECONDITION, "The client, or the member that it belongs to, is closed.", e);
+                ErrorCode.FAILED_PRECONDITION,
+                "The client, or the member that it belongs to, is closed. An earlier attempt may have been applied.",
+                e);
     }
 
     private <T> T askUntilDeadline(Function<AdminServiceBlockingStub, T> call) {
@@ -186,6 +188,8 @@ public final class ControllerCall {
     private void advance(ReplyPieces<?> reply) {
         try {
             reply.advance(timeout.toMillis());
+        } catch (RejectedExecutionException e) {
+            throw clientClosed(e);
         } catch (StatusRuntimeException e) {
             boolean silence = e.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED && !ErrorStatus.isAnswer(e);
             throw new MusterException(

@@ -5,6 +5,7 @@ import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -81,7 +82,11 @@ final class ReplyPieces<T> implements ClientResponseObserver<Object, T>, AutoClo
     @Override
     public void close() {
         if (call != null) {
-            call.cancel("cancelled by the reader", null);
+            try {
+                call.cancel("cancelled by the reader", null);
+            } catch (RejectedExecutionException closed) {
+                // The close of the client has ended the call.
+            }
         }
     }
 }
