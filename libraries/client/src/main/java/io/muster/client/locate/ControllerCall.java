@@ -121,6 +121,9 @@ public final class ControllerCall {
             } catch (StatusRuntimeException e) {
                 inDoubt = CallFailure.settles(e) ? false : inDoubt || (watch.isSent() && CallFailure.leavesDoubt(e));
                 retryOrThrow(target, channel, e);
+            } catch (RejectedExecutionException e) {
+                inDoubt |= watch.isSent();
+                throw e;
             }
         }
     }

@@ -14,6 +14,7 @@ import io.muster.client.MusterAdmin;
 import io.muster.client.status.StatusWatch;
 import io.muster.client.transport.Channels;
 import io.muster.config.ports.FreePorts;
+import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.net.HostPort;
 import io.muster.rpc.v1.ChangeOptions;
@@ -75,6 +76,25 @@ class ControllerCallTest {
                     }))
                     .isInstanceOf(MusterException.class)
                     .hasMessageContaining("is closed");
+        } finally {
+            node.shutdownNow().awaitTermination();
+        }
+    }
+
+    /** gRPC throws this if the client's event loop ends before an interrupted call is cancelled. */
+    @Test
+    void aChangeThatWasSentBeforeTheCloseHasAnUnknownOutcome() throws Exception {
+        Server node = serve(new OnlyController());
+        try (KnownCluster cluster = KnownCluster.of("127.0.0.1:" + node.getPort(), Channels.plain())) {
+            ControllerCall call = new ControllerCall(cluster, Duration.ofSeconds(30));
+
+            assertThatThrownBy(() -> call.change(ChangeOptions.getDefaultInstance(), (admin, options) -> {
+                        var unused = NodeServiceGrpc.newBlockingStub(admin.getChannel())
+                                .describeNode(DescribeNodeRequest.getDefaultInstance());
+                        throw new RejectedExecutionException("event executor terminated");
+                    }))
+                    .isInstanceOfSatisfying(
+                            MusterException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNKNOWN_OUTCOME));
         } finally {
             node.shutdownNow().awaitTermination();
         }
