@@ -64,11 +64,16 @@ final class CommandQueue {
         return rests.isEmpty() ? null : rests.remove(0);
     }
 
-    /** Commands to be decided again, before those that came later. */
+    /** Commands to be decided again, before those that came later. The rest of a decision stays a rest. */
     void putBack(List<PendingCommand<?>> commands) {
         for (int i = commands.size() - 1; i >= 0; i--) {
-            callers.addFirst(commands.get(i));
-            entered.incrementAndGet();
+            PendingCommand<?> command = commands.get(i);
+            if (command.isRest) {
+                addRest(command);
+            } else {
+                callers.addFirst(command);
+                entered.incrementAndGet();
+            }
         }
     }
 

@@ -232,9 +232,9 @@ public final class DecisionLoop implements Submitter, DutyQueue {
         }
         List<PendingCommand<?>> again =
                 l.speculation().abandon(null, AppendOutcome.UNKNOWN, "it did not appear in the log");
-        queue.dropAnsweredRests();
         l.speculation().restart();
         queue.putBack(again);
+        queue.dropAnsweredRests();
         for (PendingCommand<?> fencing : queue.removeFencing()) {
             fail(
                     fencing,

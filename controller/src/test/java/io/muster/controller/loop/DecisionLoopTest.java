@@ -19,6 +19,7 @@ import io.muster.metadata.log.memory.Slot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -204,6 +205,28 @@ class DecisionLoopTest {
         assertThat(Rig.codeOf(breaking)).isEqualTo(ErrorCode.INTERNAL);
         assertThat(fine).isCompletedWithValue(1L);
         assertThat(rig.controller.loop().isActive()).isTrue();
+    }
+
+    @Test
+    void theRestOfARejectedDecisionIsNotDecidedAgain() {
+        rig.lead();
+        AtomicInteger attempts = new AtomicInteger();
+        Command<Long> rest = command("rest", image -> {
+            if (attempts.incrementAndGet() == 1) {
+                throw new IllegalStateException("a defect");
+            }
+            return new Note("second").decide(image, 1000);
+        });
+        rig.log.setBusy(true);
+        CompletableFuture<Long> rejected = rig.submit(
+                command("pieces", image -> new Note("first").decide(image, 1000).withRest(true, rest)));
+        rig.loop();
+        rig.log.setBusy(false);
+        rig.pass(1000);
+
+        assertThat(Rig.codeOf(rejected)).isEqualTo(ErrorCode.OVERLOADED);
+        assertThat(attempts).hasValue(1);
+        assertThat(rig.log.image().answerTo("second")).isEmpty();
     }
 
     @Test
