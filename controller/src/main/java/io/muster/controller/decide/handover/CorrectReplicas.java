@@ -19,7 +19,7 @@ import java.util.List;
  *
  * @param id the broker
  * @param epoch its epoch
- * @param reports those that do not fit into this batch are submitted again with the next heartbeat
+ * @param reports those that do not fit into this batch, or must wait, are submitted again with the next heartbeat
  */
 public record CorrectReplicas(int id, long epoch, List<CopyReport> reports) implements Command<Boolean> {
     private static final int NAMED = 5;
@@ -59,12 +59,12 @@ public record CorrectReplicas(int id, long epoch, List<CopyReport> reports) impl
             if (state == null || transitions.isFull() || !isNeeded(image, id, report)) {
                 continue;
             }
-            if (report.getAwaitsCorrection()) {
-                transitions.lostCopies().lacksFiles(state, id);
-                missing.add(state.name());
-            } else {
+            if (!report.getAwaitsCorrection()) {
                 transitions.lostCopies().found(state, id);
                 found.add(state.name());
+            } else if (!LastComplete.awaitsHandOver(image, state, id)) {
+                transitions.lostCopies().lacksFiles(state, id);
+                missing.add(state.name());
             }
         }
         if (transitions.isEmpty()) {

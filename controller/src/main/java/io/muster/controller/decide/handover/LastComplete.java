@@ -70,6 +70,14 @@ record LastComplete(List<Integer> intact, List<Integer> unflushed) {
         return hasMasks(image) ? state.edit().ready(id, false).missing(id, true).build() : withTarget(state, id);
     }
 
+    /**
+     * True if {@link #lacksFiles} would forget the last ready replica, because a hand-over occupies the target. Its broker is fenced, so it can
+     * stay ready until that has ended.
+     */
+    static boolean awaitsHandOver(MetadataImage image, PartitionState state, int id) {
+        return !hasMasks(image) && state.isHandingOver() && state.dependsOn(id) && !Blocker.runs(image, id);
+    }
+
     /** Broker {@code id} has lost its data. */
     static PartitionState without(MetadataImage image, PartitionState state, int id) {
         boolean isTarget = state.target() == id && !state.isHandingOver() && applies(image, state);

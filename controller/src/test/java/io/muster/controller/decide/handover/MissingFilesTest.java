@@ -7,8 +7,11 @@ import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.PieceLimits;
 import io.muster.controller.decide.UncleanElections;
+import io.muster.controller.decide.cluster.Bootstrap;
 import io.muster.controller.decide.membership.RecordDataId;
 import io.muster.controller.explain.DataProblems;
+import io.muster.log.v1.CauseKind;
+import io.muster.log.v1.FailurePolicy;
 import io.muster.metadata.image.DataIds;
 import io.muster.metadata.image.PartitionState;
 import io.muster.rpc.v1.CopyReport;
@@ -187,6 +190,34 @@ class MissingFilesTest {
         assertThat(leader()).isEqualTo(last);
         assertThat(unclean).isEmpty();
         assertThat(history).anyMatch(sentence -> sentence.contains("1 partition resumed without listed files"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {6, 8})
+    void theLastReadyReplicaIsRememberedIfItRestartsDuringAHandOver(int formatLevel) {
+        Decider decider = new Decider();
+        decider.run(new Bootstrap("cluster-a", 0, formatLevel, null));
+        List.of(1, 2).forEach(id -> decider.join(Decider.record(id, "", 100, "first-" + id)));
+        cluster = new DurableCluster(decider, 1, 2, FailurePolicy.newBuilder());
+        reports = new FakeReports(cluster);
+        int old = cluster.at(0).leader();
+        int last = 3 - old;
+        CopyReport.Builder unlisted =
+                CopyReport.newBuilder().setPresence(Presence.MISSING).setAwaitsCorrection(true);
+        decider.fence(old, CauseKind.OPERATOR);
+        cluster.kill(last);
+        cluster.register(Decider.record(last, "", 100, "second"));
+
+        cluster.report(last, unlisted);
+        decider.run(new ReportReleased(old, decider.epoch(old), List.of(ReportReleased.of(cluster.at(0)))));
+        cluster.report(last, unlisted);
+        assertThat(cluster.at(0).readyCount()).isZero();
+
+        reports.has(Presence.ABSENT, old);
+        reports.has(Presence.MISSING, last);
+        decider.advance(3_600_000);
+        List.of(old, last).forEach(cluster::unfence);
+        assertThat(leader()).isEqualTo(last);
     }
 
     @Test
