@@ -72,10 +72,14 @@ record LastComplete(List<Integer> intact, List<Integer> unflushed) {
 
     /**
      * True if {@link #lacksFiles} would forget the last ready replica, because a hand-over occupies the target. Its broker is fenced, so it can
-     * stay ready until that has ended.
+     * stay ready until that has ended. Only a fenced broker's release is awaited, which takes one lease at most.
      */
     static boolean awaitsHandOver(MetadataImage image, PartitionState state, int id) {
-        return !hasMasks(image) && state.isHandingOver() && state.dependsOn(id) && !Blocker.runs(image, id);
+        return !hasMasks(image)
+                && state.isHandingOver()
+                && state.dependsOn(id)
+                && !Blocker.runs(image, id)
+                && !Blocker.runs(image, state.releasing());
     }
 
     /** Broker {@code id} has lost its data. */

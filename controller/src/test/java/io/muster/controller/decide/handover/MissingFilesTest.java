@@ -195,10 +195,7 @@ class MissingFilesTest {
     @ParameterizedTest
     @ValueSource(ints = {6, 8})
     void theLastReadyReplicaIsRememberedIfItRestartsDuringAHandOver(int formatLevel) {
-        Decider decider = new Decider();
-        decider.run(new Bootstrap("cluster-a", 0, formatLevel, null));
-        List.of(1, 2).forEach(id -> decider.join(Decider.record(id, "", 100, "first-" + id)));
-        cluster = new DurableCluster(decider, 1, 2, FailurePolicy.newBuilder());
+        Decider decider = startTwoReplicas(formatLevel);
         reports = new FakeReports(cluster);
         int old = cluster.at(0).leader();
         int last = 3 - old;
@@ -218,6 +215,31 @@ class MissingFilesTest {
         decider.advance(3_600_000);
         List.of(old, last).forEach(cluster::unfence);
         assertThat(leader()).isEqualTo(last);
+    }
+
+    /** The reporting broker stays fenced until the correction, and that release may take an hour. */
+    @Test
+    void aCorrectionDoesNotWaitForTheReleaseOfARunningBroker() {
+        startTwoReplicas(6);
+        int old = cluster.at(0).leader();
+        int last = 3 - old;
+        cluster.loseData(old);
+        cluster.kill(last);
+        cluster.register(Decider.record(last, "", 100, "second"));
+        assertThat(cluster.at(0).releasing()).isEqualTo(old);
+
+        assertThat(cluster.report(
+                        last,
+                        CopyReport.newBuilder().setPresence(Presence.MISSING).setAwaitsCorrection(true)))
+                .isTrue();
+    }
+
+    private Decider startTwoReplicas(int formatLevel) {
+        Decider decider = new Decider();
+        decider.run(new Bootstrap("cluster-a", 0, formatLevel, null));
+        List.of(1, 2).forEach(id -> decider.join(Decider.record(id, "", 100, "first-" + id)));
+        cluster = new DurableCluster(decider, 1, 2, FailurePolicy.newBuilder());
+        return decider;
     }
 
     @Test
