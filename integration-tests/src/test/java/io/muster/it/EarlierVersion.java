@@ -22,7 +22,8 @@ public enum EarlierVersion {
     LEVEL_2("67b1080afe1d8045a99d549023d3fdd9ce33521f", 2),
     LEVEL_5("c770419e03510b3594a1277233517fa1f2630031", 5),
     LEVEL_6("7072b79ba146b115368c95d66bea948c8fc702d0", 6),
-    LEVEL_7("9dc28271928aca53cb9a91e497188a0d847ff45f", 7);
+    LEVEL_7("9dc28271928aca53cb9a91e497188a0d847ff45f", 7),
+    LEVEL_8("6c4ffe969926cf4752586c91110f5c9c041755f1", 8);
 
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final String NO_HISTORY = "the git history does not contain the earlier release";

@@ -30,7 +30,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Opens copies of the files that each release wrote. The expected content is that release's own output. */
 class StoredDataTest {
     private static final List<Fixture> RELEASES = List.of(
-            Fixture.ofRelease("c770419e", 5), Fixture.ofRelease("7072b79b", 6), Fixture.ofRelease("0c7de5a6", 7));
+            Fixture.ofRelease("c770419e", 5),
+            Fixture.ofRelease("7072b79b", 6),
+            Fixture.ofRelease("0c7de5a6", 7),
+            Fixture.ofRelease("6c4ffe96", 8));
 
     @TempDir
     Path dir;
