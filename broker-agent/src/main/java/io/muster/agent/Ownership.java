@@ -115,8 +115,8 @@ public interface Ownership {
 
     /**
      * Gives up this partition because this broker can no longer lead it, for example after a link or device failure. The ownership becomes
-     * invalid immediately, {@link Workload#release} is called, and another broker leads. Does nothing if the ownership is already permanently
-     * invalid.
+     * invalid immediately, {@link Workload#release} is called, and another broker leads. If the ownership is already permanently invalid, this
+     * only keeps {@code release} from waiting for the running actions.
      *
      * <p>It counts as a failure to lead, as if {@link Workload#lead} had thrown several times. The replica of a replicated partition also leaves
      * the ready set. If no other broker can lead, this one is retried with backoff. If the replica must be reopened or has lost data, call

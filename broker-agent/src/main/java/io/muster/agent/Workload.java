@@ -148,6 +148,9 @@ public interface Workload {
     /**
      * Called when this broker no longer leads the partition. The ownership is already invalid. Stop the work and return.
      *
+     * <p>Balancing calls this after the running guarded actions, or at the {@linkplain Ownership#guard action limit}. A stop or a drain of a leased
+     * resource waits up to 500 ms for them, so this method can still cancel a long one. In all other cases, actions may still be running.
+     *
      * <p>The next leader starts when this method has returned and the last guarded action has finished. It waits up to the resource's release
      * timeout ({@code broker.release.timeout.ms} unless set), and then for at most one lease. A guarded action may have
      * {@linkplain Ownership#guard more time}. Other partitions are not affected.

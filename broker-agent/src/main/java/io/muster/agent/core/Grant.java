@@ -70,7 +70,10 @@ final class Grant {
      * @return true if it was open
      */
     boolean closeIfLost(ReplicaTarget target, Standing standing, long nowNs) {
-        if (!isAbandoned() && ownership.isInPlannedHandOver() && !isOnlyRevoked(target, standing)) {
+        if (!isAbandoned()
+                && ownership.isInPlannedHandOver()
+                && !isOnlyRevoked(target, standing)
+                && !isGivenBack(target, standing)) {
             ownership.endPlannedHandOver();
         }
         if (!isOpen() || (isFinishing() && ownership.isInPlannedHandOver() && !ownership.refusesActions())) {

@@ -40,7 +40,12 @@ final class OptionalMoves {
      * @param revokeOffset the next offset of an image that shows the revoke
      */
     boolean mayBeOptional(Partition partition, long revokeOffset) {
-        return offset < revokeOffset || isListed(partition) || unlistedAt.containsKey(PartitionKey.of(partition));
+        return !covers(revokeOffset) || isListed(partition) || unlistedAt.containsKey(PartitionKey.of(partition));
+    }
+
+    /** True if the controller has said which kind of hand-over a revoke is. */
+    boolean covers(long revokeOffset) {
+        return offset >= revokeOffset;
     }
 
     boolean isListed(Partition partition) {

@@ -21,7 +21,8 @@ import java.util.function.Predicate;
  *
  * <p>The timeout also ends an ownership that is still open for {@code beforeRelease}. An optional hand-over then keeps waiting for as long
  * as a guarded action runs, or until the controller cancels it. So does a stopping broker, until its shutdown timeout, and
- * one that an operation empties, until the action limit. Not thread-safe.
+ * one that an operation empties, until the action limit. The time for which {@code release} {@linkplain ActionWaits waits for the actions} is
+ * added to the timeout of the callbacks, and to no limit for actions. Not thread-safe.
  */
 final class ReleaseTimeouts {
     private static final SafeLogger LOG = SafeLogger.of(ReleaseTimeouts.class);
@@ -39,7 +40,8 @@ final class ReleaseTimeouts {
         END_OF_LEASE
     }
 
-    private record Timer(LocalReplica replica, Grant grant, Awaits awaits, long dueNs, long number) {}
+    /** @param timeoutNs the release timeout after the revoke */
+    private record Timer(LocalReplica replica, Grant grant, long timeoutNs, Awaits awaits, long dueNs, long number) {}
 
     private final int me;
     private final Leaving leaving;
@@ -48,12 +50,18 @@ final class ReleaseTimeouts {
     private final NavigableSet<Timer> timers =
             new TreeSet<>(Comparator.comparingLong(Timer::dueNs).thenComparingLong(Timer::number));
     private final OptionalMoves optional = new OptionalMoves();
+    private final ActionWaits waits;
     private long count;
 
     ReleaseTimeouts(int me, Leaving leaving, Predicate<OwnershipHandle> isSaving) {
         this.me = me;
         this.leaving = leaving;
         this.isSaving = isSaving;
+        this.waits = new ActionWaits(leaving, optional);
+    }
+
+    ActionWaits waits() {
+        return waits;
     }
 
     OptionalMoves optional() {
@@ -64,29 +72,38 @@ final class ReleaseTimeouts {
     void start(LocalReplica replica, Grant grant, HandOverLimits limits, long nowNs) {
         if (!byReplica.containsKey(replica)) {
             grant.limitActionsTo(nowNs + limits.action(replica.target()).toNanos());
-            add(
-                    replica,
-                    grant,
-                    Awaits.TIMEOUT,
-                    nowNs + limits.release(replica.target()).toNanos());
+            long timeoutNs = nowNs + limits.release(replica.target()).toNanos();
+            add(new Timer(replica, grant, timeoutNs, Awaits.TIMEOUT, timeoutNs, count++));
         }
     }
 
-    private void add(LocalReplica replica, Grant grant, Awaits awaits, long dueNs) {
-        Timer timer = new Timer(replica, grant, awaits, dueNs, count++);
-        byReplica.put(replica, timer);
+    private void add(Timer timer) {
+        byReplica.put(timer.replica(), timer);
         timers.add(timer);
+    }
+
+    private void proceed(Timer expired, Awaits awaits, long dueNs) {
+        add(new Timer(expired.replica(), expired.grant(), expired.timeoutNs(), awaits, dueNs, count++));
+    }
+
+    private long leftNs(Timer timer, long nowNs) {
+        return Math.max(0, timer.timeoutNs() + waits.creditNs(timer.replica(), nowNs) - nowNs);
     }
 
     /** What is left of the replica's timeout; empty if no timer runs. */
     Optional<Duration> left(LocalReplica replica, long nowNs) {
         return Optional.ofNullable(byReplica.get(replica))
-                .map(timer -> timer.awaits() == Awaits.TIMEOUT ? Math.max(0, timer.dueNs() - nowNs) : 0)
+                .map(timer -> timer.awaits() == Awaits.END_OF_LEASE ? 0 : leftNs(timer, nowNs))
                 .map(Duration::ofNanos);
     }
 
     /** The ownership of the replica has ended. */
     void stop(LocalReplica replica) {
+        waits.forget(replica);
+        cancel(replica);
+    }
+
+    private void cancel(LocalReplica replica) {
         Timer timer = byReplica.remove(replica);
         if (timer != null) {
             timers.remove(timer);
@@ -101,14 +118,14 @@ final class ReleaseTimeouts {
             Timer timer = timers.first();
             LocalReplica replica = timer.replica();
             OwnershipHandle ownership = timer.grant().ownership();
-            stop(replica);
+            cancel(replica);
             switch (timer.awaits()) {
                 case TIMEOUT, GUARDED_ACTIONS -> {
                     if (timer.grant().isFinishing()) {
                         ownership.refuseActions();
                         due.add(replica);
                     }
-                    timedOut(replica, timer.grant(), nowNs);
+                    timedOut(timer, nowNs);
                 }
                 case END_OF_LEASE -> {
                     ownership.lease().end();
@@ -131,30 +148,36 @@ final class ReleaseTimeouts {
     }
 
     /** The ownership is closed, so no further action can begin. */
-    private void timedOut(LocalReplica replica, Grant grant, long nowNs) {
+    private void timedOut(Timer timer, long nowNs) {
+        LocalReplica replica = timer.replica();
+        Grant grant = timer.grant();
         OwnershipHandle ownership = grant.ownership();
         // A lead that does not return has a deadline, even inside a guard.
         if (!ownership.lease().holds() || replica.phase() == ReplicaPhase.STARTING) {
             ownership.endPlannedHandOver();
         }
-        boolean isOptional =
-                ownership.isInPlannedHandOver() && optional.mayBeOptional(replica.partition(), grant.revokeOffset());
+        boolean hasReturned = replica.phase() == ReplicaPhase.STANDBY;
+        boolean hasTimeLeft = leftNs(timer, nowNs) > 0
+                && ownership.lease().holds()
+                && (!hasReturned || isSaving.test(ownership));
+        boolean isOptional = ownership.isInPlannedHandOver()
+                && (replica.target().releases() || hasTimeLeft) // a cancelled one only awaits its release
+                && optional.mayBeOptional(replica.partition(), grant.revokeOffset());
         boolean isAwaitedByDrain = ownership.isInPlannedHandOver()
                 && optional.isDraining(replica.partition())
                 && nowNs < grant.actionLimitNs();
         // The last checkpoint of a long action belongs to that action.
         boolean isBusy = ownership.hasActions()
-                || (grant.outwaitsTimeout() && replica.phase() == ReplicaPhase.STANDBY && isSaving.test(ownership));
+                || (grant.outwaitsTimeout() && (hasReturned ? isSaving.test(ownership) : hasTimeLeft));
         grant.outwaitTimeout(isBusy && (isOptional || isAwaitedByDrain || isAwaitedByStop(replica, ownership)));
-        if (grant.outwaitsTimeout()) {
-            add(replica, grant, Awaits.GUARDED_ACTIONS, nowNs + RECHECK_NS);
+        if (grant.outwaitsTimeout() || hasTimeLeft) {
+            proceed(timer, Awaits.GUARDED_ACTIONS, nowNs + RECHECK_NS);
         } else {
             ownership.stopRenewals();
             // The controller leaves the deadline of an optional hand-over to this broker.
             boolean needsNoLease = replica.target().isTokenFenced() && optional.isListed(replica.partition());
-            add(
-                    replica,
-                    grant,
+            proceed(
+                    timer,
                     Awaits.END_OF_LEASE,
                     needsNoLease ? nowNs : ownership.lease().untilNanos());
         }

@@ -11,6 +11,7 @@ import io.muster.agent.core.port.Callback;
 import io.muster.agent.core.port.CallbackKind;
 import io.muster.agent.core.port.OwnershipHandle;
 import io.muster.logging.SafeLogger;
+import io.muster.rpc.v1.LeaseRenewal;
 import io.muster.rpc.v1.Registered;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -47,6 +48,7 @@ final class ReplicaSteps {
     private final ReplicaCalls calls;
     private final CallOutcomes outcomes;
     private final CallDeadlines deadlines;
+    private final ActionWaits waits;
     private final Retries retries = new Retries();
     private final DeclaredFailures declared = new DeclaredFailures();
     private final LeadAdmission leadAdmission = new LeadAdmission();
@@ -75,8 +77,10 @@ final class ReplicaSteps {
         this.inventory = inventory;
         this.standing = standing;
         this.deadlines = new CallDeadlines(settings, outputs::isQueued, prepareAdmission::predecessorOf);
+        this.waits = ownerships.timeouts().waits();
         this.reports = new Reports(
                 deadlines,
+                waits,
                 new HandOverConsent(clock::getAsLong, outputs.canDelayActions(), ownerships::limits),
                 new StartingLeads(settings, outputs::isQueued),
                 new VitalsReport(settings, replicas));
@@ -92,6 +96,12 @@ final class ReplicaSteps {
         reports.losses().registered(answer);
         reports.vitals().rollout().registered(answer);
         convergeAll(inventory.registered(answer), nowNs);
+    }
+
+    /** The controller has said which hand-overs serve balance or a drain. */
+    void renewed(LeaseRenewal renewal, long appliedOffset, long nowNs) {
+        ownerships.timeouts().optional().update(renewal, appliedOffset);
+        convergeAll(waits.takeWaiting(), nowNs);
     }
 
     /** The standing has changed in a way that concerns these replicas. */
@@ -164,6 +174,9 @@ final class ReplicaSteps {
         if (nowNs >= replicated.nextNs()) {
             replicated.tick(nowNs).forEach(replica -> converge(replica, nowNs));
         }
+        if (nowNs >= waits.nextNs()) {
+            convergeAll(waits.takeWaiting(), nowNs);
+        }
         if (nowNs >= ownerships.timeouts().nextNs()) {
             convergeAll(ownerships.timeouts().expire(nowNs), nowNs);
         }
@@ -204,7 +217,7 @@ final class ReplicaSteps {
         long next = Math.min(due.sinceNs(), failuresDueNs());
         next = Math.min(next, Math.min(ownerships.timeouts().nextNs(), deadlines.nextNs()));
         next = Math.min(next, Math.min(retries.nextNs(), leadAdmission.nextNs()));
-        return Math.min(next, replicated.nextNs());
+        return Math.min(next, Math.min(replicated.nextNs(), waits.nextNs()));
     }
 
     // ---- the next step
@@ -295,7 +308,8 @@ final class ReplicaSteps {
             case PREPARE -> prepareAdmission.admits(replica);
             case LEAD -> !ownerships.checkpoints().delaysLead(replica) && leadAdmission.admits(replica, nowNs);
             case REPLICAS_CHANGED -> replicated.hasView(replica);
-            case BEFORE_RELEASE, RELEASE, DROP, PROPERTIES_CHANGED -> true;
+            case RELEASE -> !waits.delaysRelease(replica, nowNs);
+            case BEFORE_RELEASE, DROP, PROPERTIES_CHANGED -> true;
         };
     }
 

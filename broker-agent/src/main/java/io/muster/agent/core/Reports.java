@@ -41,10 +41,17 @@ final class Reports {
     private final LossReports losses = new LossReports();
     private final CallDeadlines deadlines;
 
+    private final ActionWaits waits;
     private final HandOverConsent consent;
     private final StartingLeads starting;
 
-    Reports(CallDeadlines deadlines, HandOverConsent consent, StartingLeads starting, VitalsReport vitals) {
+    Reports(
+            CallDeadlines deadlines,
+            ActionWaits waits,
+            HandOverConsent consent,
+            StartingLeads starting,
+            VitalsReport vitals) {
+        this.waits = waits;
         this.vitals = vitals;
         this.deadlines = deadlines;
         this.consent = consent;
@@ -91,6 +98,7 @@ final class Reports {
         losses.update(replica);
         status.update(replica, standing, nowNs);
         starting.update(replica, nowNs);
+        waits.update(replica);
         consent.update(replica);
     }
 
@@ -179,6 +187,7 @@ final class Reports {
                 || led.hasUnsent()
                 || losses.hasUnsent()
                 || replication.hasUnsent()
+                || waits.hasUnsent()
                 || consent.hasUnsent()
                 || starting.hasNewRoom()
                 || status.hasBacklog();
@@ -221,6 +230,7 @@ final class Reports {
             heartbeat.addLed(lead(replica));
         }
         heartbeat.setSucceededLate(deadlines.takeLateSuccess());
+        waits.fill(heartbeat, nowNs);
         consent.fill(heartbeat);
         losses.fill(heartbeat);
         replication.fill(heartbeat, nowNs);

@@ -139,6 +139,7 @@ class AgentHandOverTest {
         Ownership.Hold job = rig.leading(1, ME, 2).owned().hold();
         rig.core.stop(rig.nowNs);
         rig.apply(rig.log.change("orders", edit -> edit.leader(NONE).releasing(ME)));
+        rig.passWithLease(500);
         rig.returnAll();
         assertThat(releasesWithin(20_000)).isFalse();
         rig.core.leave(rig.nowNs);

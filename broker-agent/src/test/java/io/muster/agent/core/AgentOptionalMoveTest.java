@@ -38,6 +38,7 @@ class AgentOptionalMoveTest {
         Ownership.Hold action = ownership.hold();
         revoke();
         controllerSays(true);
+        assertThat(acknowledgesWithin(10_000)).isFalse();
         rig.returnAll();
         assertThat(rig.heartbeatsDuring(60_000))
                 .allMatch(heartbeat -> heartbeat.getReleasedCount() == 0 && heartbeat.getBecameUnreadyCount() == 0);
@@ -142,6 +143,7 @@ class AgentOptionalMoveTest {
             cancelMove();
             revoke();
             controllerSays(true);
+            assertThat(acknowledgesWithin(10_000)).isFalse();
             rig.returnAll();
             assertThat(acknowledgesWithin(10_000)).isFalse();
         }

@@ -63,6 +63,7 @@ final class OverdueHandOvers {
                 // A required hand-over stays too: it is optional again if its drain is cancelled.
                 bySlot.put(state.slot(), new Overdue(state, overdue.sinceNs(), nowNs + RETRY_NS));
                 if (optional.isOptional(state)
+                        && !optional.progressOf(state).getActionsEnded() // the broker limits the rest
                         && isPastActionLimit(state, nowNs - overdue.sinceNs() - CANCEL_AFTER_NS)) {
                     cancel(state, nowNs);
                 }

@@ -112,7 +112,10 @@ final class ReleaseDeadlines {
             LOG.warn("Broker {} missed the release deadline of {}", broker, names);
         }
         late.add(broker);
-        pace.strained(broker, nowNs);
+        // The timeout of a release that has waited for actions began later.
+        if (!states.stream().allMatch(state -> optional.progressOf(state).getAwaitedActions())) {
+            pace.strained(broker, nowNs);
+        }
         failures.missedRelease(
                 broker, missed.stream().mapToLong(Releases.Owed::offset).max().orElseThrow());
         states.forEach(state -> overdue.add(state, nowNs));

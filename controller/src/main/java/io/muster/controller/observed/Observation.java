@@ -111,6 +111,11 @@ public final class Observation implements Evidence {
         return detail != null && nowNs - detail.sinceNs() >= SLOW_RELEASE_NS;
     }
 
+    @Override
+    public boolean haveActionsEnded(PartitionState handedOver) {
+        return source.optionalHandOvers().progressOf(handedOver).getActionsEnded();
+    }
+
     /** The age of the oldest guarded action on the partition's owner; 0 if it is within the cluster's release timeout, or unknown. */
     public long oldestActionMs(PartitionState partition) {
         return source.recentFailures().oldestActionMs(partition);

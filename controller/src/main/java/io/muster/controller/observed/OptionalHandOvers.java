@@ -11,6 +11,8 @@ import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.rpc.v1.OptionalReleases;
 import io.muster.rpc.v1.PartitionRefs;
+import io.muster.rpc.v1.ReleaseProgress;
+import java.util.List;
 import java.util.Map;
 import java.util.PrimitiveIterator;
 import java.util.Set;
@@ -34,6 +36,9 @@ public final class OptionalHandOvers {
     private final Set<Integer> unableToWait = ConcurrentHashMap.newKeySet();
 
     private final Map<Integer, Long> shutdownTimeoutsMs = new ConcurrentHashMap<>();
+
+    /** By broker, its last report. */
+    private final Map<Integer, List<ReleaseProgress>> progress = new ConcurrentHashMap<>();
 
     private volatile MetadataImage image = MetadataImage.EMPTY;
 
@@ -83,6 +88,25 @@ public final class OptionalHandOvers {
         } else {
             unableToWait.add(broker);
         }
+    }
+
+    /** Replaces the broker's last report. Any thread may call this. */
+    public void report(int broker, List<ReleaseProgress> releases) {
+        if (releases.isEmpty()) {
+            progress.remove(broker);
+        } else {
+            progress.put(broker, releases);
+        }
+    }
+
+    /** What the old owner has reported about a hand-over; the default instance if nothing. */
+    public ReleaseProgress progressOf(PartitionState state) {
+        return progress.getOrDefault(state.releasing(), List.of()).stream()
+                .filter(each -> each.getPartition() == state.partition()
+                        && each.getResourceId() == state.resource().id()
+                        && each.getLeaderEpoch() == state.leaderEpoch())
+                .findFirst()
+                .orElse(ReleaseProgress.getDefaultInstance());
     }
 
     /** 0 if the broker has not said. */

@@ -57,6 +57,11 @@ public interface Evidence {
         return false;
     }
 
+    /** True if the old owner has reported that no guarded action runs under the partition any more. */
+    default boolean haveActionsEnded(PartitionState handedOver) {
+        return false;
+    }
+
     /** The resources that a responding broker has failed to lead, and has not served since it started. */
     default List<NeverServed> neverServed(int broker) {
         return List.of();

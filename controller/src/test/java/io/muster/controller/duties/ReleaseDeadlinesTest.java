@@ -22,11 +22,15 @@ import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.MovePartitionRequest;
 import io.muster.rpc.v1.OptionalReleases;
 import io.muster.rpc.v1.PartitionRefs;
+import io.muster.rpc.v1.ReleaseProgress;
 import io.muster.rpc.v1.Released;
 import io.muster.rpc.v1.SetBrokerFenceRequest;
+import io.muster.rpc.v1.StatusUpdate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A hand-over waits for the acknowledgement, or for the end of the old owner's lease, and for nothing else. */
 class ReleaseDeadlinesTest {
@@ -115,6 +119,25 @@ class ReleaseDeadlinesTest {
 
         assertThat(partition().leader()).isEqualTo(old.id);
         assertThat(partition().leaderEpoch()).isGreaterThan(epoch);
+    }
+
+    /** With a release timeout of minutes, it may still run a minute after the action limit. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anOptionalMoveIsNotCancelledDuringTheReleaseThatFollowsItsActions(boolean haveEnded) {
+        balance(partition(), next.id);
+        old.beat(Heartbeat.newBuilder()
+                .setWantsUnfenced(true)
+                .setStatus(StatusUpdate.getDefaultInstance())
+                .addReleaseProgress(ReleaseProgress.newBuilder()
+                        .setResourceId(resource().id())
+                        .setLeaderEpoch(partition().leaderEpoch())
+                        .setAwaitedActions(true)
+                        .setActionsEnded(haveEnded)));
+
+        passWithHeartbeats(70_000);
+
+        assertThat(partition().isHandingOver()).isEqualTo(haveEnded);
     }
 
     @Test

@@ -73,14 +73,15 @@ public final class PlannedHandOvers {
 
     /**
      * Partitions with running actions move one at a time. Two whose actions call each other would otherwise both be unserved, and wait for each
-     * other until the calls time out. A slow hand-over delays only its own resource.
+     * other until the calls time out. A turn ends with the actions, if the owner reports that. A slow one delays only its own resource.
      */
     private boolean hasTurn(PartitionState offered) {
         for (int b = 0; b < brokers.size() && !hasAcceptedOffer; b++) {
             for (PrimitiveIterator.OfInt slots = image.work(brokers.id(b)).releasing(); slots.hasNext(); ) {
                 PartitionState other = image.partitionAt(slots.nextInt());
-                if (!isWaiting(other)
-                        || other.resource().id() == offered.resource().id()) {
+                boolean isSameResource =
+                        other.resource().id() == offered.resource().id();
+                if ((isSameResource || !isWaiting(other)) && !evidence.haveActionsEnded(other)) {
                     return false;
                 }
             }

@@ -31,9 +31,15 @@ final class HarmOracle {
 
     private static final long REVOKE_NS = 1_000_000_000;
 
+    /** How long a stop or a drain lets {@code release} wait. */
+    private static final long SHORT_WAIT_NS = 500_000_000;
+
     private final SimCluster cluster;
     /** By slot, when the subject's leadership was revoked. */
     private final Map<Integer, Long> revokedNs = new HashMap<>();
+
+    /** By slot, until when the {@code release} of the old owner must wait for its actions. */
+    private final Map<Integer, Long> awaitsActionsUntilNs = new HashMap<>();
 
     /** The slots on which an action of the subject has outlasted its bound. That is a fault, and it may delay a later call. */
     private final Set<Integer> overrun = new HashSet<>();
@@ -82,6 +88,9 @@ final class HarmOracle {
             if (before.leader() != NONE && after.leader() != before.leader()) {
                 checkRevoke(before, isFailure);
             }
+            if (before.isHandingOver() && !after.isHandingOver()) {
+                checkReleaseOrder(before);
+            }
             if (subject != NONE && after.leaderEpoch() != before.leaderEpoch() && after.leader() != subject) {
                 checkOverlap(after);
             }
@@ -98,14 +107,31 @@ final class HarmOracle {
     private void checkRevoke(PartitionState led, boolean isFailure) {
         int owner = led.leader();
         require(!isFailure, "a healthy call on broker " + owner + " counts as failed", led);
+        long nowNs = cluster.queue().nowNs();
         if (owner == subject) {
-            revokedNs.put(led.slot(), cluster.queue().nowNs());
+            revokedNs.put(led.slot(), nowNs);
+            if (stopEndNs == 0 && led.resource().ownership() != OwnershipMode.TOKEN_FENCED) {
+                awaitsActionsUntilNs.put(led.slot(), nowNs + SHORT_WAIT_NS);
+            }
         } else {
+            awaitsActionsUntilNs.put(led.slot(), nowNs + actionLimitNs(led));
             require(!runs(led, owner, CallbackKind.LEAD), "a healthy lead on broker " + owner + " is abandoned", led);
             require(
                     !runsUnpredictableAction(led, owner),
                     "an optional move stops the service during a guarded action",
                     led);
+        }
+    }
+
+    /** A hand-over that ends within the wait has called {@code release} within it too. */
+    private void checkReleaseOrder(PartitionState handedOver) {
+        Long untilNs = awaitsActionsUntilNs.remove(handedOver.slot());
+        CallJournal.Entry calls = calls(handedOver, handedOver.releasing());
+        if (untilNs != null && calls != null) {
+            require(
+                    !calls.hasReleaseMetAction() || cluster.queue().nowNs() >= untilNs - MARGIN_NS,
+                    "release on broker " + handedOver.releasing() + " does not wait for a guarded action",
+                    handedOver);
         }
     }
 

@@ -28,6 +28,7 @@ public final class CallJournal {
 
         private long longestActionNs;
         private long changes;
+        private boolean hasReleaseMetAction;
 
         /** The call that has not returned yet. */
         public @Nullable Callback running() {
@@ -57,6 +58,11 @@ public final class CallJournal {
         /** True while a guarded action runs. */
         public boolean isActing() {
             return !actionsNs.isEmpty();
+        }
+
+        /** True if a guarded action was running when {@code release} began, until the next {@code lead}. */
+        public boolean hasReleaseMetAction() {
+            return hasReleaseMetAction;
         }
 
         /** The age of the oldest running action; 0 if there is none. */
@@ -105,8 +111,12 @@ public final class CallJournal {
         entry.hasBegunPrepare |= callback.kind() == CallbackKind.PREPARE;
         switch (callback.kind()) {
             case PREPARE, DROP -> entry.prepared = false;
-            case RELEASE -> entry.led = null;
-            case LEAD, REPLICAS_CHANGED, BEFORE_RELEASE, PROPERTIES_CHANGED -> {}
+            case LEAD -> entry.hasReleaseMetAction = false;
+            case RELEASE -> {
+                entry.led = null;
+                entry.hasReleaseMetAction = entry.isActing();
+            }
+            case REPLICAS_CHANGED, BEFORE_RELEASE, PROPERTIES_CHANGED -> {}
         }
     }
 

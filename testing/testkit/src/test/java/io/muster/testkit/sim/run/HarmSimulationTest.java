@@ -8,6 +8,7 @@ import io.muster.config.BrokerKeys;
 import io.muster.config.Settings;
 import io.muster.log.v1.OwnershipMode;
 import io.muster.log.v1.StateKind;
+import io.muster.rpc.v1.SessionDown;
 import io.muster.testkit.invariant.InvariantBroken;
 import io.muster.testkit.sim.node.ClusterShape;
 import io.muster.testkit.sim.node.PlantedBugs;
@@ -89,6 +90,23 @@ class HarmSimulationTest {
     @Test
     void aRevokeWithoutAsking() {
         assertHarm(LongJobSimulationTest.EARLIER_BROKERS, Event.RESTART, "stops the service during a guarded action");
+    }
+
+    @Test
+    void aReleaseThatBalancingCallsAsEarlyAsADrain() {
+        PlantedBugs early = new PlantedBugs() {
+            @Override
+            public SessionDown down(SessionDown honest) {
+                if (!honest.hasRenewal()) {
+                    return honest;
+                }
+                SessionDown.Builder planted = honest.toBuilder();
+                var releases = planted.getRenewalBuilder().getOptionalReleasesBuilder();
+                releases.addAllDraining(releases.getPartitionsList()).clearPartitions();
+                return planted.build();
+            }
+        };
+        assertHarm(early, Event.RESTART, "does not wait for a guarded action");
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.muster.agent.Ownership;
+import io.muster.agent.core.port.OwnershipHandle;
 import io.muster.config.BrokerKeys;
 import io.muster.config.Settings;
 import io.muster.controller.decide.DecisionContext;
@@ -20,6 +21,7 @@ import io.muster.log.v1.OwnershipMode;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.BrokerWork;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.PartitionState;
 import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.ReassignPartitionRequest;
 import io.muster.rpc.v1.SessionDown;
@@ -32,6 +34,7 @@ import io.muster.testkit.sim.node.PlantedBugs;
 import io.muster.testkit.sim.node.SimBroker;
 import io.muster.testkit.sim.node.SimCluster;
 import io.muster.testkit.sim.node.SimVoter;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
@@ -211,9 +214,8 @@ class LongJobSimulationTest {
         });
         List<Ownership> owned = process(cluster).core().ownerships();
         owned.forEach(ownership -> overlapActions(cluster, ownership, actionMs * MS));
-        cluster.invariants()
-                .observe(applied ->
-                        assertThat(applied.after().work(OLD).releasingCount()).isLessThan(2));
+        cluster.invariants().observe(applied -> assertThat(revokedWithActions(applied.after(), owned))
+                .isLessThan(2));
 
         cluster.start(NEW);
         cluster.runFor(30 * SECOND + partitions * actionMs * MS);
@@ -223,6 +225,46 @@ class LongJobSimulationTest {
         assertThat(process(cluster).core().ownerships())
                 .as("no move was cancelled")
                 .isSubsetOf(owned);
+    }
+
+    private static long revokedWithActions(MetadataImage image, List<Ownership> owned) {
+        return owned.stream()
+                .filter(ownership -> ((OwnershipHandle) ownership).hasActions())
+                .map(Ownership::partition)
+                .flatMap(partition -> image.partition(partition.resourceId(), partition.number()).stream())
+                .filter(PartitionState::isHandingOver)
+                .count();
+    }
+
+    /** Brokers of 0.4.0 do not report when the actions have ended. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aTurnEndsWithItsActionsIfTheBrokerReportsThat(boolean reports) {
+        SimSetup.Work work = new SimSetup.Work("jobs", 24, 1, StateKind.STATE_NONE, OwnershipMode.LEASED);
+        SimCluster cluster = withOneBroker(work, new PlantedBugs() {
+            @Override
+            public SessionUp up(SessionUp message) {
+                return reports || !message.hasHeartbeat()
+                        ? message
+                        : SessionUp.newBuilder()
+                                .setHeartbeat(message.getHeartbeat().toBuilder().clearReleaseProgress())
+                                .build();
+            }
+        });
+        cluster.calls().slowRelease(true);
+        List<Ownership> owned = process(cluster).core().ownerships();
+        owned.forEach(ownership -> overlapActions(cluster, ownership, 200 * MS));
+        IntSummaryStatistics releasing = new IntSummaryStatistics();
+        cluster.invariants().observe(applied -> {
+            releasing.accept(applied.after().work(OLD).releasingCount());
+            assertThat(revokedWithActions(applied.after(), owned)).isLessThan(2);
+        });
+
+        cluster.start(NEW);
+        cluster.runFor(90 * SECOND);
+
+        assertThat(cluster.invariants().image().work(NEW).leaders()).isGreaterThan(3);
+        assertThat(releasing.getMax() > 1).isEqualTo(reports);
     }
 
     @Test

@@ -1,0 +1,146 @@
+package io.muster.agent.core;
+
+import io.muster.agent.core.base.Nanos;
+import io.muster.agent.core.port.OwnershipHandle;
+import io.muster.rpc.v1.Heartbeat;
+import io.muster.rpc.v1.ReleaseProgress;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * Lets {@code release} follow the guarded actions of a planned hand-over, because it may close what they use. Balancing waits up to the
+ * action limit. A stop or a drain waits only briefly, because {@code release} may be what ends a long action. Not thread-safe.
+ *
+ * <p>The image does not say why a partition was revoked, so a hand-over with running actions asks the controller with a heartbeat at once.
+ * The heartbeats also say when the actions have ended, which ends the turn of an offer.
+ */
+final class ActionWaits {
+    private static final long SHORT_WAIT_NS = 500_000_000L;
+    /** A lease can expire without a step of the replica. */
+    private static final long RECHECK_NS = 100_000_000L;
+
+    private static final int REPORTED_MAX = 1_000;
+
+    private final Leaving leaving;
+    private final OptionalMoves optional;
+    /** Since when each release has been waiting. */
+    private final Map<LocalReplica, Long> waiting = new LinkedHashMap<>();
+    /** The lengths of the waits that have ended. */
+    private final Map<LocalReplica, Long> waited = new HashMap<>();
+
+    private final Map<LocalReplica, ReleaseProgress> progress = new LinkedHashMap<>();
+    private boolean hasUnsent;
+    private long sentNs;
+    private long nextNs = Nanos.NEVER;
+
+    ActionWaits(Leaving leaving, OptionalMoves optional) {
+        this.leaving = leaving;
+        this.optional = optional;
+    }
+
+    /** For a replica whose next call is {@code release}. Once this has returned false, it does so until the ownership has ended. */
+    boolean delaysRelease(LocalReplica replica, long nowNs) {
+        long sinceNs = waiting.getOrDefault(replica, nowNs);
+        long untilNs = waited.containsKey(replica) ? Long.MIN_VALUE : waitsUntilNs(replica, sinceNs);
+        if (nowNs < untilNs) {
+            boolean isNew = waiting.put(replica, sinceNs) == null;
+            nextNs = Math.min(nextNs, Math.min(untilNs, nowNs + RECHECK_NS));
+            boolean isUnknown =
+                    !leaving.isAsked() && !optional.covers(grantOf(replica).revokeOffset());
+            hasUnsent |= isUnknown && (isNew || nowNs - sentNs >= RECHECK_NS);
+            return true;
+        }
+        if (waiting.remove(replica) != null) {
+            waited.put(replica, nowNs - sinceNs);
+        }
+        return false;
+    }
+
+    private long waitsUntilNs(LocalReplica replica, long sinceNs) {
+        Grant grant = grantOf(replica);
+        OwnershipHandle ownership = grant.ownership();
+        if (!replica.target().releases()
+                || !ownership.isInPlannedHandOver()
+                || !ownership.isActing()
+                || ownership.isUnwanted()) {
+            return Long.MIN_VALUE;
+        }
+        if (mayBeBalancing(replica)) {
+            return grant.actionLimitNs();
+        }
+        // The next owner of a token-fenced partition starts at the release timeout, so its release has no time to lose.
+        boolean emptiesBroker = leaving.isAsked() || optional.isDraining(replica.partition());
+        return emptiesBroker && !replica.target().isTokenFenced() ? sinceNs + SHORT_WAIT_NS : Long.MIN_VALUE;
+    }
+
+    private boolean mayBeBalancing(LocalReplica replica) {
+        return !leaving.isAsked()
+                && !optional.isDraining(replica.partition())
+                && optional.mayBeOptional(replica.partition(), grantOf(replica).revokeOffset());
+    }
+
+    private static Grant grantOf(LocalReplica replica) {
+        return Objects.requireNonNull(replica.grant());
+    }
+
+    /** By how much the wait postpones the release timeout. The controller enforces that of a required, token-fenced hand-over itself. */
+    long creditNs(LocalReplica replica, long nowNs) {
+        return replica.target().isTokenFenced() && !mayBeBalancing(replica)
+                ? 0
+                : waited.getOrDefault(replica, nowNs - waiting.getOrDefault(replica, nowNs));
+    }
+
+    /** The replica has taken a step. */
+    void update(LocalReplica replica) {
+        Grant grant = replica.grant();
+        if (grant == null || !replica.target().releases()) {
+            return;
+        }
+        boolean hasWaited = waiting.containsKey(replica) || waited.containsKey(replica);
+        if ((hasWaited || grant.isDrained())
+                && grant.ownership().isInPlannedHandOver()
+                && mayBeBalancing(replica)
+                && (progress.size() < REPORTED_MAX || progress.containsKey(replica))) {
+            ReleaseProgress now = ReleaseProgress.newBuilder()
+                    .setResourceId(replica.partition().resourceId())
+                    .setPartition(replica.partition().number())
+                    .setLeaderEpoch(replica.target().leaderEpoch())
+                    .setAwaitedActions(hasWaited)
+                    .setActionsEnded(grant.isDrained())
+                    .build();
+            hasUnsent |= !now.equals(progress.put(replica, now));
+        }
+    }
+
+    /** The ownership of the replica has ended. */
+    void forget(LocalReplica replica) {
+        waiting.remove(replica);
+        waited.remove(replica);
+        progress.remove(replica);
+    }
+
+    /** The replicas whose release waits; each has a step to take now. */
+    List<LocalReplica> takeWaiting() {
+        nextNs = Nanos.NEVER;
+        return List.copyOf(waiting.keySet());
+    }
+
+    /** When {@link #takeWaiting} is due; {@link Nanos#NEVER} for never. */
+    long nextNs() {
+        return nextNs;
+    }
+
+    boolean hasUnsent() {
+        return hasUnsent;
+    }
+
+    void fill(Heartbeat.Builder heartbeat, long nowNs) {
+        hasUnsent = false;
+        sentNs = nowNs;
+        progress.keySet().removeIf(replica -> !mayBeBalancing(replica));
+        heartbeat.addAllReleaseProgress(progress.values());
+    }
+}
