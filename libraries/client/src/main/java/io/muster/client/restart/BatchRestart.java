@@ -50,6 +50,8 @@ final class BatchRestart {
     private final Set<Integer> gated = new HashSet<>();
 
     private final Set<Integer> ledBefore = new HashSet<>();
+    /** The brokers that have served all their partitions at once. The wait for the gate must not demand that of them again. */
+    private final Set<Integer> served = new HashSet<>();
 
     private @Nullable StartOperationRequest requested;
     private @Nullable OperationInfo maintenance;
@@ -237,9 +239,11 @@ final class BatchRestart {
 
     private String whoIsNotServing() throws InterruptedException {
         for (int id : ids) {
-            List<String> unserved = cluster.replicas(id).notServed().stream()
-                    .filter(name -> !troubledBefore.contains(name))
-                    .toList();
+            List<String> unserved = served.contains(id)
+                    ? List.of()
+                    : cluster.replicas(id).notServed().stream()
+                            .filter(name -> !troubledBefore.contains(name))
+                            .toList();
             // Read second: a failed partition leaves the broker only after the broker has reported the failure.
             String failure = whatHasFailed(id);
             if (!unserved.isEmpty()) {
@@ -249,6 +253,7 @@ final class BatchRestart {
             if (!failure.isEmpty()) {
                 return failure;
             }
+            served.add(id);
         }
         return "";
     }

@@ -159,6 +159,37 @@ class RollingRestartTest {
         assertThat(changes).isExhausted();
     }
 
+    /** Broker 1 serves all its partitions. The fault occurs while its gate is still closed, which then opens. */
+    private RestartReport runWithFaultAtTheGate(Runnable fault) {
+        Answers.await(admin.listBrokers());
+        RestartListener listener = (step, brokers, waitsFor) -> {
+            if (waitsFor.contains("rollout gate")) {
+                cluster.gate(1, RolloutStatus.State.PASSED);
+                fault.run();
+            }
+        };
+        BrokerRestarter restarter = (broker, limit) -> {
+            restart(broker);
+            cluster.gate(
+                    broker.getId(), broker.getId() == 1 ? RolloutStatus.State.WAITING : RolloutStatus.State.PASSED);
+        };
+        return new RollingRestart(admin, restarter, listener, SHORT).run(cluster.plan(RestartScope.ALL));
+    }
+
+    @Test
+    void doesNotWaitAgainForPartitionsThatWereAllServed() {
+        RestartReport report = runWithFaultAtTheGate(() -> cluster.failedToLead.add(1));
+
+        assertThat(report.end()).as(report.reason()).isEqualTo(End.DONE);
+    }
+
+    @Test
+    void stillChecksForFailuresAfterAllWereServed() {
+        RestartReport report = runWithFaultAtTheGate(() -> cluster.neverServes(1, NeverServed.Stage.FAILED_AGAIN));
+
+        assertThat(report.reason()).contains("Broker 1 has not served orders");
+    }
+
     @Test
     void aRollbackBeginsWithAFailedGate() {
         cluster.gate(2, RolloutStatus.State.FAILED);
