@@ -1,7 +1,6 @@
 package io.muster.agent.core;
 
 import io.muster.agent.core.base.AgentSettings;
-import io.muster.agent.core.base.Nanos;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.HandledResources;
@@ -24,8 +23,6 @@ final class NeverServedResources {
     private static final int RESOURCES_MAX = 20;
     private static final int PARTITIONS_MAX = 3;
     private static final int PRUNED_FROM = 1_000;
-    static final long RETRY_NS = 60_000_000_000L;
-    static final long RETRY_MAX_NS = 32 * RETRY_NS;
 
     private static final class Entry {
         private final String resource;
@@ -38,10 +35,6 @@ final class NeverServedResources {
         /** A leadership from this epoch on began after another broker had served the resource. */
         private long retriedFrom = Long.MAX_VALUE;
 
-        private long retryAtNs = Nanos.NEVER;
-        /** Doubles, because each failed retry interrupts a partition that another broker serves. */
-        private long backoffNs = RETRY_NS;
-
         Entry(String resource) {
             this.resource = resource;
         }
@@ -49,13 +42,15 @@ final class NeverServedResources {
 
     private final int me;
     private final HandledResources workload;
+    private final RetrySchedule schedule;
     /** By resource id, the oldest first. */
     private final Map<Long, Entry> failed = new LinkedHashMap<>();
 
     private final Set<Long> served = new HashSet<>();
     private int pruneAt = PRUNED_FROM;
 
-    NeverServedResources(AgentSettings settings) {
+    NeverServedResources(AgentSettings settings, RetrySchedule schedule) {
+        this.schedule = schedule;
         this.me = settings.nodeId();
         this.workload = settings.workload();
     }
@@ -83,10 +78,7 @@ final class NeverServedResources {
         entry.reason = reason;
         entry.isTimeout = isTimeout;
         if (replica.leadEpoch() >= entry.retriedFrom) {
-            if (nowNs >= entry.retryAtNs && entry.stage == Stage.FAILED_AGAIN) {
-                entry.backoffNs = Math.min(2 * entry.backoffNs, RETRY_MAX_NS);
-            }
-            entry.retryAtNs = nowNs + entry.backoffNs;
+            schedule.failed(id, nowNs);
             if (entry.stage != Stage.FAILED_AGAIN) {
                 entry.stage = Stage.FAILED_AGAIN;
                 LOG.error("Broker {} has never served {}, although other brokers do: {}", me, name, reason);
@@ -96,10 +88,19 @@ final class NeverServedResources {
 
     /** The {@code prepare} of a move has failed, so a retry that needs the move cannot start. */
     void moveFailed(long resourceId, long nowNs) {
-        Entry entry = failed.get(resourceId);
-        if (entry != null && entry.stage != Stage.FAILED) {
-            entry.retryAtNs = nowNs + RETRY_NS;
+        if (isRetried(resourceId)) {
+            schedule.postpone(resourceId, nowNs);
         }
+    }
+
+    /** True if another broker has served the resource. Until a {@code lead} returns, only this class then advances its schedule. */
+    boolean isRetried(long resourceId) {
+        Entry entry = failed.get(resourceId);
+        return entry != null && entry.stage != Stage.FAILED;
+    }
+
+    boolean hasFailedAgain(long resourceId) {
+        return hasStage(resourceId, Stage.FAILED_AGAIN);
     }
 
     private boolean makeRoom() {
@@ -125,8 +126,7 @@ final class NeverServedResources {
             if (entry != null && entry.stage == Stage.FAILED) {
                 entry.stage = Stage.SERVED_ELSEWHERE;
                 entry.retriedFrom = renewal.getCommittedOffset();
-                // A call that hangs would leave another partition unserved for a whole timeout, and may yet return.
-                entry.retryAtNs = entry.isTimeout ? nowNs + RETRY_NS : nowNs;
+                schedule.begin(id, entry.isTimeout, nowNs);
             }
         }
         if (served.size() >= pruneAt) {
@@ -137,7 +137,10 @@ final class NeverServedResources {
 
     List<NeverServed> report(long nowNs) {
         return failed.entrySet().stream()
-                .map(each -> report(each.getKey(), each.getValue(), nowNs))
+                .map(each -> report(
+                        each.getKey(),
+                        each.getValue(),
+                        isRetried(each.getKey()) && schedule.isDue(each.getKey(), nowNs)))
                 .toList();
     }
 
@@ -146,20 +149,20 @@ final class NeverServedResources {
     NeverServed failedAgain() {
         for (Map.Entry<Long, Entry> each : failed.entrySet()) {
             if (each.getValue().stage == Stage.FAILED_AGAIN) {
-                return report(each.getKey(), each.getValue(), Long.MIN_VALUE);
+                return report(each.getKey(), each.getValue(), false);
             }
         }
         return null;
     }
 
-    private static NeverServed report(long id, Entry entry, long nowNs) {
+    private static NeverServed report(long id, Entry entry, boolean wantsRetry) {
         return NeverServed.newBuilder()
                 .setResourceId(id)
                 .setResource(entry.resource)
                 .putAllFailedEpochs(entry.epochs)
                 .setReason(entry.reason)
                 .setStage(entry.stage)
-                .setWantsRetry(nowNs >= entry.retryAtNs)
+                .setWantsRetry(wantsRetry)
                 .build();
     }
 }

@@ -4,26 +4,24 @@ import io.muster.agent.Partition;
 import io.muster.agent.core.FailedPartitions.Failure;
 import io.muster.agent.core.FailedPartitions.Kind;
 import io.muster.agent.core.base.ApplicationText;
-import io.muster.agent.core.base.Nanos;
 import io.muster.rpc.v1.NeverServed;
 import io.muster.rpc.v1.NeverServed.Stage;
-import io.muster.task.ExponentialBackoff;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** A resource that this process has been given, and has not yet served for the window of the {@link RolloutGate}. Not thread-safe. */
 final class ResourceTrial {
     /** One success is enough, so a sample of a large resource will do. */
     private static final int WATCHED_MAX = 1_000;
 
-    /** Each failed retry interrupts a partition that another broker serves. */
-    private static final ExponentialBackoff BACKOFF_NS =
-            new ExponentialBackoff(NeverServedResources.RETRY_NS, NeverServedResources.RETRY_MAX_NS);
-
+    private final long resourceId;
+    private final RetrySchedule schedule;
+    private final NeverServedResources neverServed;
     private final Set<LocalReplica> pending = new LinkedHashSet<>();
     /** Since when each leadership has run without a failure, the oldest first. */
     private final Map<LocalReplica, Long> working = new LinkedHashMap<>();
@@ -32,8 +30,13 @@ final class ResourceTrial {
     /** A leadership from this epoch on began after a failed partition had worked on another broker. */
     private long retriedFrom = Long.MAX_VALUE;
 
-    private long retryAtNs = Nanos.NEVER;
-    private int failedRetries;
+    private boolean hasFailedRetry;
+
+    ResourceTrial(long resourceId, RetrySchedule schedule, NeverServedResources neverServed) {
+        this.resourceId = resourceId;
+        this.schedule = schedule;
+        this.neverServed = neverServed;
+    }
 
     void update(LocalReplica replica, boolean isPending, boolean isWorking, long nowNs) {
         wasOffered |= replica.target().leads();
@@ -53,21 +56,33 @@ final class ResourceTrial {
     void failed(LocalReplica replica, Kind kind, boolean isOwnFault, long nowNs) {
         pending.remove(replica);
         working.remove(replica);
-        if (retryAtNs == Nanos.NEVER || !isOwnFault) {
+        if (!isRetried() || !isOwnFault) {
             return;
         }
         // The prepare of a standby may need a database that its running leader does not, so it settles nothing.
-        if (kind != Kind.REPLICA && replica.leadEpoch() >= retriedFrom && (failedRetries == 0 || nowNs >= retryAtNs)) {
-            failedRetries++;
+        boolean isRetry = kind != Kind.REPLICA && replica.leadEpoch() >= retriedFrom;
+        hasFailedRetry |= isRetry;
+        if (neverServed.isRetried(resourceId)) {
+            return;
         }
-        retryAtNs = nowNs + BACKOFF_NS.delay(Math.max(1, failedRetries));
+        if (isRetry) {
+            schedule.failed(resourceId, nowNs);
+        } else {
+            schedule.postpone(resourceId, nowNs);
+        }
     }
 
     void worksElsewhere(Failure failure, long offset, long nowNs) {
-        if (retryAtNs == Nanos.NEVER) {
+        if (!isRetried()) {
             retriedFrom = offset;
-            retryAtNs = failure.kind == Kind.TIMEOUT ? nowNs + BACKOFF_NS.delay(1) : nowNs;
+            if (!neverServed.isRetried(resourceId)) {
+                schedule.begin(resourceId, failure.kind == Kind.TIMEOUT, nowNs);
+            }
         }
+    }
+
+    private boolean isRetried() {
+        return retriedFrom != Long.MAX_VALUE;
     }
 
     /** True if a leadership was granted, as opposed to standby replicas only. */
@@ -75,8 +90,9 @@ final class ResourceTrial {
         return wasOffered;
     }
 
+    /** An earlier retry counts only while no {@code lead} has returned. Otherwise it may have met an outage that has ended since. */
     boolean hasFailedAgain() {
-        return failedRetries > 0;
+        return hasFailedRetry || (isRetried() && neverServed.hasFailedAgain(resourceId));
     }
 
     boolean isWorking() {
@@ -91,13 +107,16 @@ final class ResourceTrial {
         return isWorking() && RolloutGate.hasLasted(working.values().iterator().next(), nowNs);
     }
 
-    /** What is in progress, a clause. */
-    Optional<String> progress() {
+    /** What is in progress and holds the gate, a clause. */
+    Optional<String> progress(Predicate<Partition> isExcused) {
         if (isWorking()) {
             Partition partition = working.keySet().iterator().next().partition();
             return Optional.of(partition.resource() + " has not run for " + RolloutGate.WINDOW_TEXT + " yet");
         }
-        return pending.stream().findFirst().map(ResourceTrial::describePending);
+        return pending.stream()
+                .filter(replica -> !isExcused.test(replica.partition()))
+                .findFirst()
+                .map(ResourceTrial::describePending);
     }
 
     private static String describePending(LocalReplica replica) {
@@ -108,11 +127,11 @@ final class ResourceTrial {
 
     /** Asks for a leadership after these failures, and then keeps balance from taking it away before the window is over. */
     Optional<NeverServed> retry(List<Failure> failures, long nowNs) {
-        if (!isWorking() && nowNs < retryAtNs) {
+        if (!isWorking() && !(isRetried() && schedule.isDue(resourceId, nowNs))) {
             return Optional.empty();
         }
         NeverServed.Builder retry = NeverServed.newBuilder()
-                .setResourceId(failures.get(0).partition.resourceId())
+                .setResourceId(resourceId)
                 .setStage(hasFailedAgain() ? Stage.FAILED_AGAIN : Stage.SERVED_ELSEWHERE)
                 .setWantsRetry(true);
         failures.forEach(failure -> retry.putFailedEpochs(failure.partition.number(), failure.sinceOffset));

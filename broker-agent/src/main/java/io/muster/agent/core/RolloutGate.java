@@ -21,6 +21,7 @@ import io.muster.rpc.v1.RolloutStatus;
 import io.muster.rpc.v1.RolloutStatus.State;
 import io.muster.rpc.v1.RolloutVerdict;
 import io.muster.rpc.v1.RolloutVerdict.Start;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -34,13 +35,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides whether a rollout may continue past this process; docs/operations.md has the rules. The process collects the evidence, and the
  * controller says how the failed partitions fare elsewhere. A closed gate may cost the node its clients, so once it has been open, only a failure
- * closes it. Not thread-safe.
+ * closes it, and after five minutes without one, nothing does. Not thread-safe.
  */
 final class RolloutGate {
     static final String WINDOW_TEXT = RolloutGates.WINDOW.toSeconds() + " s";
 
     private static final SafeLogger LOG = SafeLogger.of(RolloutGate.class);
     private static final long WINDOW_NS = RolloutGates.WINDOW.toNanos();
+    private static final long FINAL_AFTER_NS = Duration.ofMinutes(5).toNanos();
     /** The gate has no timer of its own, because heartbeats wake the agent often enough. */
     private static final long CHECK_INTERVAL_NS = 100_000_000L;
 
@@ -54,7 +56,10 @@ final class RolloutGate {
     private final HandledResources workload;
     private final Map<Partition, LocalReplica> replicas;
     private final FailingJobs jobs;
+    private final RetrySchedule schedule;
+    private final NeverServedResources neverServed;
     private final FailedPartitions failures = new FailedPartitions();
+    private final PendingPartitions pending = new PendingPartitions();
     /** By resource id. */
     private final Map<Long, ResourceTrial> trials = new LinkedHashMap<>();
 
@@ -71,11 +76,21 @@ final class RolloutGate {
     /** Since when it has been ready and outside maintenance. */
     private long availableSinceNs = Nanos.NEVER;
 
+    /** Since when it has been open without a failure, and not because of a cordon. */
+    private long calmSinceNs = Nanos.NEVER;
+
     private long newestTrialNs = Long.MIN_VALUE;
     private long lastLeadNs = Nanos.NEVER;
 
     /** @param replicas the live table */
-    RolloutGate(AgentSettings settings, Map<Partition, LocalReplica> replicas, FailingJobs jobs) {
+    RolloutGate(
+            AgentSettings settings,
+            Map<Partition, LocalReplica> replicas,
+            FailingJobs jobs,
+            RetrySchedule schedule,
+            NeverServedResources neverServed) {
+        this.schedule = schedule;
+        this.neverServed = neverServed;
         this.me = settings.nodeId();
         this.workload = settings.workload();
         this.replicas = replicas;
@@ -92,13 +107,14 @@ final class RolloutGate {
 
     /** The replica has taken a step. */
     void update(LocalReplica replica, long nowNs) {
+        boolean isPending = (replica.target().leads() || !hasPassed()) && isPending(replica);
+        pending.update(replica, isPending, offset, nowNs);
         if (hasPassed()) {
             return;
         }
         if (replica.phase() == ReplicaPhase.STARTING) {
             lastLeadNs = nowNs;
         }
-        boolean isPending = isPending(replica);
         boolean isWorking = isWorking(replica);
         ResourceTrial trial = isPending || isWorking
                 ? openTrial(replica.partition(), nowNs)
@@ -115,7 +131,7 @@ final class RolloutGate {
         }
         return trials.computeIfAbsent(partition.resourceId(), unused -> {
             newestTrialNs = nowNs;
-            return new ResourceTrial();
+            return new ResourceTrial(partition.resourceId(), schedule, neverServed);
         });
     }
 
@@ -142,6 +158,8 @@ final class RolloutGate {
         if (workload.excludes(partition.resource()) || !replica.isAssigned()) {
             return;
         }
+        calmSinceNs = Nanos.NEVER;
+        checkAtNs = Long.MIN_VALUE; // the heartbeat with the failure must not ask for another retry
         Failure failure = failures.add(partition, kind, ApplicationText.line(reason), offset);
         ResourceTrial trial = openTrial(partition, nowNs);
         if (trial != null) {
@@ -171,6 +189,7 @@ final class RolloutGate {
         }
         if (controllerJudges) {
             failures.judged(verdict.getFailuresList(), nowNs);
+            pending.judged(verdict.getPendingList());
         } else {
             judgeWithoutVerdict(renewal);
         }
@@ -193,8 +212,9 @@ final class RolloutGate {
     void tick(MetadataImage image, @Nullable Broker self, boolean isReady, long nowNs) {
         offset = image.nextOffset();
         availableSinceNs = isReady && !isInMaintenance ? Math.min(availableSinceNs, nowNs) : Nanos.NEVER;
-        boolean hasNoFailure = failures.all().isEmpty() && evidence.getFailuresCount() == 0;
-        boolean isAtRest = hasPassed() && hasNoFailure && !jobs.hasChanges();
+        boolean hasNoEvidence =
+                failures.all().isEmpty() && pending.isEmpty() && evidence.equals(RolloutEvidence.getDefaultInstance());
+        boolean isAtRest = hasPassed() && hasNoEvidence && !jobs.hasChanges();
         if (nowNs < checkAtNs || self == null || isAtRest) {
             return;
         }
@@ -217,7 +237,12 @@ final class RolloutGate {
         if (!hasPassed()) {
             RolloutStatus next = decide(image, onTrial, nowNs);
             wasOpen |= RolloutGates.isOpen(next);
-            enter(self.isCordoned() && !RolloutGates.isOpen(next) ? PROVISIONAL : next);
+            calmSinceNs = RolloutGates.isOpen(next) ? Math.min(calmSinceNs, nowNs) : Nanos.NEVER;
+            if (calmSinceNs <= nowNs - FINAL_AFTER_NS) {
+                enter(PASSED);
+            } else {
+                enter(self.isCordoned() && !RolloutGates.isOpen(next) ? PROVISIONAL : next);
+            }
         }
         evidence = evidence(self.isCordoned() || hasPassed() ? Map.of() : onTrial, nowNs);
     }
@@ -293,7 +318,7 @@ final class RolloutGate {
     /** The evidence that is still to come, a clause. */
     private Optional<String> awaited(MetadataImage image, Map<Long, List<Failure>> onTrial, long nowNs) {
         return trials.values().stream()
-                .flatMap(trial -> trial.progress().stream())
+                .flatMap(trial -> trial.progress(pending::isExcused).stream())
                 .findFirst()
                 .or(() -> onTrial.values().stream()
                         .flatMap(List::stream)
@@ -343,8 +368,7 @@ final class RolloutGate {
                         + ". Correct the cause or roll this version back; 'muster brokers cordon " + me
                         + "' continues without this broker"
                         + (shown.kind == Kind.LEAD
-                                ? ". If lead only has to wait, as for a lock, throw RetryLater. If the resource is"
-                                        + " left over, run 'muster resources delete " + shown.partition.resource() + "'"
+                                ? ". If lead only has to wait, as for a lock, throw RetryLater"
                                 : ""))
                 .build();
     }
@@ -362,14 +386,17 @@ final class RolloutGate {
         status = next;
         if (hasPassed()) {
             proven.clear();
+            trials.clear();
         }
     }
 
     private RolloutEvidence evidence(Map<Long, List<Failure>> retried, long nowNs) {
-        if (failures.all().isEmpty()) {
+        List<FailedPartition> lasting = pending.report(id -> !wasOpen && isOnTrial(id), nowNs);
+        if (failures.all().isEmpty() && lasting.isEmpty()) {
             return RolloutEvidence.getDefaultInstance();
         }
-        RolloutEvidence.Builder report = RolloutEvidence.newBuilder().setWasOpen(wasOpen);
+        RolloutEvidence.Builder report =
+                RolloutEvidence.newBuilder().setWasOpen(wasOpen).addAllPending(lasting);
         for (Failure failure : failures.all()) {
             report.addFailures(FailedPartition.newBuilder()
                     .setResourceId(failure.partition.resourceId())
@@ -382,6 +409,10 @@ final class RolloutGate {
                 .forEach(ofResource ->
                         trialOf(ofResource.get(0)).retry(ofResource, nowNs).ifPresent(report::addRetries));
         return report.build();
+    }
+
+    boolean isOnTrial(long resourceId) {
+        return trials.containsKey(resourceId);
     }
 
     private boolean hasPassed() {

@@ -29,6 +29,7 @@ final class VitalsReport {
     private final Deque<Long> overlapsNs = new ArrayDeque<>();
     private final Deque<Long> giveUpsNs = new ArrayDeque<>();
     private final FailingJobs jobs = new FailingJobs();
+    private final RetrySchedule retries = new RetrySchedule();
     private final NeverServedResources neverServed;
     private final RolloutGate rollout;
     private RolloutEvidence sentEvidence = RolloutEvidence.getDefaultInstance();
@@ -41,8 +42,8 @@ final class VitalsReport {
 
     /** @param replicas the live table */
     VitalsReport(AgentSettings settings, Map<Partition, LocalReplica> replicas) {
-        this.neverServed = new NeverServedResources(settings);
-        this.rollout = new RolloutGate(settings, replicas, jobs);
+        this.neverServed = new NeverServedResources(settings, retries);
+        this.rollout = new RolloutGate(settings, replicas, jobs, retries, neverServed);
     }
 
     RolloutGate rollout() {
@@ -113,6 +114,7 @@ final class VitalsReport {
     }
 
     void fill(StatusUpdate.Builder update, long nowNs) {
+        retries.retain(id -> neverServed.isRetried(id) || rollout.isOnTrial(id));
         BrokerVitals vitals = jobs.addTo(space.toBuilder())
                 .setRecentLapses(countSince(lapsesNs, nowNs - LAPSE_WINDOW_NS))
                 .setLongestRenewalGapMs(longestGapMs(nowNs))
@@ -122,7 +124,7 @@ final class VitalsReport {
                 .setRollout(rollout.status())
                 .setLastGiveUp(giveUpsNs.isEmpty() ? "" : lastGiveUp)
                 .build();
-        if (sent == null && ofController.getFailuresCount() > 0) {
+        if (sent == null && ofController.getFailuresCount() + ofController.getPendingCount() > 0) {
             update.setControllerFailures(ofController);
         }
         if (!vitals.equals(sent)) {

@@ -8,11 +8,16 @@ import io.muster.log.v1.CordonRecord;
 import io.muster.log.v1.Record;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.PartitionState;
+import io.muster.rpc.v1.FailedPartition;
+import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.RolloutStatus.State;
 import io.muster.rpc.v1.RolloutVerdict;
+import io.muster.rpc.v1.StatusUpdate;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The rules that need exact control of the calls. {@code RolloutGateSimulationTest} has those that involve other brokers. */
@@ -107,6 +112,7 @@ class RolloutGateTest {
         rig.returns(rig.call(), BROKEN);
         assertThat(after(1_200)).isEqualTo(State.FAILED);
         assertThat(rig.core.rollout().getProblem()).contains("orders/0", "no such column", "RetryLater", "cordon 1");
+        assertThat(rig.core.rollout().getProblem()).doesNotContain("delete");
 
         rig.returnAll();
         assertThat(after(9_800)).isEqualTo(State.FAILED);
@@ -211,6 +217,88 @@ class RolloutGateTest {
 
         failure.setObsolete(true);
         assertThat(after(600)).isEqualTo(State.PROVISIONAL);
+    }
+
+    @Test
+    void aProvisionalGateBecomesFinalAfterFiveMinutes() {
+        join();
+        assertThat(after(11_000)).isEqualTo(State.PROVISIONAL);
+        assertThat(after(298_000)).isEqualTo(State.PROVISIONAL);
+        assertThat(after(2_000)).isEqualTo(State.PASSED);
+
+        offer("orders");
+        judgeOrders();
+        rig.returns(rig.call(), BROKEN);
+        assertThat(after(60_000)).isEqualTo(State.PASSED);
+    }
+
+    @Test
+    void aFailureRestartsTheFiveMinutes() {
+        join();
+        assertThat(after(250_000)).isEqualTo(State.PROVISIONAL);
+        offer("orders");
+        judgeOrders().setFailedBefore(true);
+        rig.returns(rig.call(), BROKEN);
+        rig.apply(rig.log.change("orders", edit -> edit.leader(PartitionState.NONE)));
+
+        assertThat(after(299_000)).isEqualTo(State.PROVISIONAL);
+        assertThat(after(2_000)).isEqualTo(State.PASSED);
+    }
+
+    @Test
+    void neitherAClosedGateNorACordonedOneBecomesFinal() {
+        join();
+        offer("orders");
+        judgeOrders();
+        rig.returns(rig.call(), BROKEN);
+        rig.apply(rig.log.change("orders", edit -> edit.leader(PartitionState.NONE)));
+        assertThat(after(400_000)).isEqualTo(State.FAILED);
+
+        cordon(true);
+        assertThat(after(400_000)).isEqualTo(State.PROVISIONAL);
+    }
+
+    /** {@code lead} of orders/0 throws {@link RetryLater} for a minute. */
+    private RolloutVerdict.Failure.Builder waitInLead() {
+        join();
+        offer("orders");
+        rig.returns(rig.call(), new RetryLater(Duration.ofSeconds(60), "the source"));
+        assertThat(after(11_000)).isEqualTo(State.WAITING);
+        return verdict.addPendingBuilder().setResourceId(orders());
+    }
+
+    private List<FailedPartition> reportedAsPending() {
+        return rig.heartbeats().stream()
+                .map(Heartbeat::getStatus)
+                .filter(StatusUpdate::hasRollout)
+                .reduce((earlier, later) -> later)
+                .orElseThrow()
+                .getRollout()
+                .getPendingList();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true,false,PROVISIONAL", "false,false,WAITING", "true,true,WAITING"})
+    void aPendingCallHoldsItIfThePartitionWasServedOrIs(boolean wasUnserved, boolean isServed, State expected) {
+        waitInLead().setFailedBefore(wasUnserved).setServedElsewhere(isServed);
+
+        assertThat(after(2_000)).isEqualTo(expected);
+        assertThat(reportedAsPending())
+                .as("a process that may be at fault excuses no other")
+                .singleElement()
+                .matches(pending -> pending.getSuspect() == (expected == State.WAITING));
+    }
+
+    @Test
+    void aLeadershipThatNeverServedIsReportedUntilAnotherBrokerServes() {
+        RolloutVerdict.Failure.Builder pending = waitInLead();
+        rig.apply(rig.log.change("orders", edit -> edit.leader(PartitionState.NONE)));
+        rig.passWithLease(400_000);
+        assertThat(reportedAsPending()).hasSize(1);
+
+        pending.setServedElsewhere(true);
+        rig.passWithLease(1_500);
+        assertThat(reportedAsPending()).isEmpty();
     }
 
     @Test

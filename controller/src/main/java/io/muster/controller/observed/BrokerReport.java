@@ -85,6 +85,7 @@ public record BrokerReport(
     public boolean awaitsVerdict() {
         return !neverServed().isEmpty()
                 || !rollout.failures().isEmpty()
+                || !rollout.pending().isEmpty()
                 || (vitals != null && vitals.hasRollout() && !RolloutGates.isOpen(vitals.getRollout()));
     }
 

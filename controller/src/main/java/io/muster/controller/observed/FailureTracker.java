@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -83,7 +84,17 @@ public final class FailureTracker {
             Report report = next;
             image.broker(report.broker()).ifPresent(broker -> absorb(image, broker, report, nowNs));
         }
-        publish(image, current.stalls(), current.retries(), false, nowNs);
+        publish(image, current.stalls(), pendingRetries(image), false, nowNs);
+    }
+
+    /** Until the next sample, balance would repeat a retry that has just failed. */
+    private Map<Integer, Integer> pendingRetries(MetadataImage image) {
+        Map<Integer, Integer> pending = new TreeMap<>(current.retries());
+        pending.entrySet().removeIf(retry -> {
+            PartitionState state = image.isUsed(retry.getKey()) ? image.partitionAt(retry.getKey()) : null;
+            return state == null || (state.leader() == retry.getValue() && current.hasLastLeaderFailed(state));
+        });
+        return pending;
     }
 
     private void absorb(MetadataImage image, Broker broker, Report report, long nowNs) {

@@ -12,7 +12,6 @@ import io.muster.rpc.v1.PartitionStatus.Service;
 import io.muster.rpc.v1.RolloutEvidence;
 import io.muster.rpc.v1.RolloutVerdict;
 import io.muster.rpc.v1.RolloutVerdict.Start;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,8 +19,8 @@ import java.util.stream.Stream;
 
 /**
  * Tells a broker's rollout gate what only the controller knows: whether the cluster kept running during its restart, and how its failed
- * partitions fare in other processes. A partition counts as having worked unless one of them reported a failure, or the previous process
- * was of a release that reports none. Thread-safe.
+ * and pending partitions fare in other processes. A partition counts as having worked unless one of them reported the same, or the previous
+ * process was of a release that reports no failures. Thread-safe.
  */
 public final class RolloutJudge {
     private final long termOffset;
@@ -47,16 +46,22 @@ public final class RolloutJudge {
         }
     }
 
-    /** The failures that the broker has last reported. */
-    public List<FailedPartition> failuresOf(int broker) {
+    /** The failed and pending partitions that the broker has last reported. */
+    public ControllerFailures failuresOf(int broker) {
         BrokerReport report = reports.get(broker);
-        return report == null ? List.of() : report.rollout().evidence().getFailuresList();
+        RolloutEvidence evidence = (report == null ? RolloutReport.NONE : report.rollout()).evidence();
+        return ControllerFailures.newBuilder()
+                .setBrokerId(broker)
+                .addAllFailures(evidence.getFailuresList())
+                .addAllPending(evidence.getPendingList())
+                .build();
     }
 
     /** Takes over what an earlier controller knew of its own broker. */
     public void inherit(ControllerFailures carried) {
         RolloutEvidence evidence = RolloutEvidence.newBuilder()
                 .addAllFailures(carried.getFailuresList())
+                .addAllPending(carried.getPendingList())
                 .build();
         predecessors.computeIfAbsent(carried.getBrokerId(), unused -> RolloutReport.of(evidence, 0));
     }
@@ -82,6 +87,12 @@ public final class RolloutJudge {
             verdict.addFailures(locate(observation, broker.id(), failure)
                     .setFailedBefore(
                             failure.getSuspect() && (lacksHistory || isExcused(broker.id(), failure, excusedUntil))));
+        }
+        for (FailedPartition pending : evidence.getPendingList()) {
+            verdict.addPending(locate(observation, broker.id(), pending)
+                    .setFailedBefore(pending.getSuspect()
+                            && (pending.getResourceId() >= restartOffset
+                                    || isExcused(broker.id(), pending, restartOffset))));
         }
         return verdict.build();
     }

@@ -97,6 +97,7 @@ final class Deploys {
             case 0 -> cluster.calls().failPrepare(where, () -> {});
             case 1 -> cluster.calls().failWork(where, WorkFailure.GIVES_UP);
             case 2 -> cluster.calls().failWork(where, WorkFailure.JOB_THROWS);
+            case 3 -> cluster.calls().delayLead(where);
             default -> cluster.calls().failLead(where, () -> {});
         }
     }

@@ -179,6 +179,7 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
     }
 
     void start() {
+        workRecord.started();
         input(() -> core.start(nowNs()));
         feed.open("start");
         for (int voter : voters.ids()) {

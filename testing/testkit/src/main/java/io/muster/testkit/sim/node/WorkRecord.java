@@ -17,11 +17,21 @@ public final class WorkRecord {
     private final Map<Long, Long> callsSinceNs = new HashMap<>();
     private final Map<Ownership, Long> leadingSinceNs = new HashMap<>();
     private long longestLeadershipNs;
+    private @Nullable Long startedNs;
     private boolean mayHaveFailed;
 
     /** @param clock that of the agent */
     WorkRecord(LongSupplier clock) {
         this.clock = clock;
+    }
+
+    void started() {
+        startedNs = clock.getAsLong();
+    }
+
+    /** True if the process is at least that old. */
+    public boolean hasRunFor(long ns) {
+        return age(startedNs) >= ns;
     }
 
     void called(Callback call) {

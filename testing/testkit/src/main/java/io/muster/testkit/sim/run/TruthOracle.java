@@ -271,7 +271,8 @@ final class TruthOracle {
         require(
                 gate.getState() != RolloutStatus.State.PASSED
                         || !process.hasApplication()
-                        || process.workRecord().hasLedFor(RolloutGates.WINDOW.toNanos()),
+                        || process.workRecord().hasLedFor(RolloutGates.WINDOW.toNanos())
+                        || process.workRecord().hasRunFor(300 * SECOND), // a provisional gate has become final
                 () -> "broker " + shown.getId() + " has passed its rollout gate without evidence");
         require(
                 !RolloutGates.hasFailed(gate) || process.workRecord().mayHaveFailed(),

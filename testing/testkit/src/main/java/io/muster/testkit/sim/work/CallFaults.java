@@ -5,6 +5,7 @@ import io.muster.agent.core.port.CallbackKind;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiPredicate;
@@ -65,6 +66,7 @@ public final class CallFaults {
     private final Map<Block, Runnable> blocked = new HashMap<>();
     private final Map<BiPredicate<Integer, Partition>, Runnable> failingLead = new LinkedHashMap<>();
 
+    private final Set<BiPredicate<Integer, Partition>> waitingLead = new LinkedHashSet<>();
     private final Map<BiPredicate<Integer, Partition>, WorkFailure> failingWork = new LinkedHashMap<>();
 
     private long refusedPrepares;
@@ -112,6 +114,7 @@ public final class CallFaults {
     public boolean affects(int broker, Partition partition) {
         return deadly.containsKey(partition)
                 || find(failingLead, broker, partition) != null
+                || leadWaits(broker, partition)
                 || find(failingPrepare, broker, partition) != null
                 || find(failingWork, broker, partition) != null
                 || blocked.keySet().stream().anyMatch(block -> block.broker() == broker);
@@ -149,6 +152,15 @@ public final class CallFaults {
         return () -> failingLead.remove(where);
     }
 
+    /** Until {@link #heal}, {@code lead} throws {@code RetryLater} for these brokers and partitions. */
+    public void delayLead(BiPredicate<Integer, Partition> where) {
+        waitingLead.add(where);
+    }
+
+    boolean leadWaits(int broker, Partition partition) {
+        return waitingLead.stream().anyMatch(where -> where.test(broker, partition));
+    }
+
     /** The leaderships that begin for these brokers and partitions fail shortly after {@code lead}. Returns the repair. */
     public Runnable failWork(BiPredicate<Integer, Partition> where, WorkFailure how) {
         failingWork.put(where, how);
@@ -180,6 +192,7 @@ public final class CallFaults {
         slowRelease = false;
         failingPrepare.clear();
         failingLead.clear();
+        waitingLead.clear();
         failingWork.clear();
         blocked.clear();
         deadly.clear();

@@ -240,6 +240,9 @@ final class MadeUpWork extends BrokerWork {
         if (callback.kind() == CallbackKind.PREPARE && isDurable(callback.partition()) && isDiskFull()) {
             return new IOException(NO_SPACE);
         }
+        if (callback.kind() == CallbackKind.LEAD && faults.leadWaits(host.brokerId(), callback.partition())) {
+            return new RetryLater(Duration.ofSeconds(1), "planted: its source does not exist yet");
+        }
         boolean fails = faults.isThrowing()
                 && random.nextInt(200) == 0
                 && callback.kind() != CallbackKind.DROP

@@ -16,6 +16,7 @@ import io.muster.testkit.sim.node.ClusterShape;
 import io.muster.testkit.sim.node.PlantedBugs;
 import io.muster.testkit.sim.node.SimCluster;
 import io.muster.testkit.sim.work.CallFaults.WorkFailure;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -150,6 +151,51 @@ class RolloutGateSimulationTest {
 
         assertThat(rollOut(id -> {})).isEqualTo(3);
         assertThat(rollOut(id -> {})).isEqualTo(3);
+    }
+
+    /** With 150 partitions, the brokers report only a sample. */
+    @ParameterizedTest
+    @CsvSource({"1,1", "1,2", "3,2", "150,2"})
+    void aLeadThatWaitedBeforeStopsNoRollout(int partitions, int replicas) {
+        start(partitions, replicas);
+        cluster.calls().delayLead((id, partition) -> true);
+        restartAll();
+        cluster.runFor(30 * SECOND);
+
+        assertThat(rollOut(id -> {})).isEqualTo(3);
+        assertThat(rollOut(id -> {})).isEqualTo(3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void aLeadThatOnlyTheNewVersionDelaysStopsTheRollout(int replicas) {
+        start(12, replicas);
+        cluster.calls().delayLead((id, partition) -> broken.contains(id));
+
+        assertThat(rollOut(broken::add)).isZero();
+        assertThat(gate(1).getProblem()).contains("is pending", "RetryLater");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"LEAD", "GIVE_UP"})
+    void aBrokenVersionTakesOneHealthyPartitionInAMinute(Fault fault) {
+        start(4, 2);
+        inject(fault, (id, partition) -> broken.contains(id));
+        restart(1, broken::add);
+        assertThat(within(20, () -> gate(1).getState() == State.FAILED)).isTrue();
+        List<Long> retriesNs = new ArrayList<>();
+        cluster.invariants().observe(applied -> applied.delta().partitions().stream()
+                .filter(change -> Objects.requireNonNull(change.after()).leader() == 1
+                        && Objects.requireNonNull(change.before()).leader() != 1)
+                .forEach(change -> retriesNs.add(cluster.queue().nowNs())));
+
+        cluster.runFor(170 * SECOND);
+
+        assertThat(gate(1).getState()).isEqualTo(State.FAILED_AGAIN);
+        assertThat(retriesNs).hasSize(2);
+        assertThat(retriesNs.get(1) - retriesNs.get(0))
+                .as("balancing avoids the broker for a minute after its first failure")
+                .isGreaterThan(45 * SECOND);
     }
 
     /** Only the controller's own process has seen the job fail. */
@@ -299,6 +345,22 @@ class RolloutGateSimulationTest {
         assertThat(within(15, () -> gate(successor).getState() != State.PROVISIONAL))
                 .isTrue();
         assertThat(gate(successor).getState()).isEqualTo(State.PASSED);
+    }
+
+    @Test
+    void aFailureLongAfterTheDeployClosesNoGate() {
+        start(1, 3);
+        assertThat(rollOut(id -> {})).isEqualTo(3);
+        cluster.runFor(301 * SECOND);
+        inject(Fault.LEAD, (id, partition) -> true);
+
+        restart(leader(), id -> {});
+
+        assertThat(within(90, () -> BROKERS.stream()
+                                .filter(id -> gate(id).getState() == State.PASSED)
+                                .count()
+                        < 2))
+                .isFalse();
     }
 
     @Test
