@@ -16,6 +16,8 @@ import io.muster.text.Lengths;
 import io.muster.text.OneLine;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 /** Restarts the brokers of one batch. Used once, by one thread. */
 final class BatchRestart {
     private static final long PAUSE_MS = 500;
+    /** While leaderships return. One that is given up before a look has seen it served delays the restart until it returns again. */
+    private static final long RETURN_PAUSE_MS = 100;
+
     private static final long PAUSE_MAX_MS = 5_000;
     /** Maintenance outlasts the wait for a broker by as long again, and at least by this: time to repair one that does not come back. */
     private static final Duration REPAIR_MIN = Duration.ofMinutes(1);
@@ -50,8 +55,10 @@ final class BatchRestart {
     private final Set<Integer> gated = new HashSet<>();
 
     private final Set<Integer> ledBefore = new HashSet<>();
-    /** The brokers that have served all their partitions at once. The wait for the gate must not demand that of them again. */
-    private final Set<Integer> served = new HashSet<>();
+    /** By resource, the partitions that a new process has served. One that is given up later is left to the gate. */
+    private final Map<String, BitSet> served = new HashMap<>();
+    /** The brokers that had no further partition to serve at one moment. */
+    private final Set<Integer> serving = new HashSet<>();
 
     private @Nullable StartOperationRequest requested;
     private @Nullable OperationInfo maintenance;
@@ -129,7 +136,7 @@ final class BatchRestart {
             if (cluster.isLate()) {
                 throw new MusterException(ErrorCode.TIMED_OUT, tooLate(waitsFor));
             }
-            pause(beganNs);
+            pause(beganNs, PAUSE_MS);
         }
     }
 
@@ -142,9 +149,9 @@ final class BatchRestart {
     }
 
     /** A look at very many partitions takes a while, and should not keep the controller busy. */
-    private static void pause(long beganNs) throws InterruptedException {
+    private static void pause(long beganNs, long leastMs) throws InterruptedException {
         long tookMs = (System.nanoTime() - beganNs) / 1_000_000;
-        Thread.sleep(Math.max(PAUSE_MS, Math.min(tookMs, PAUSE_MAX_MS)));
+        Thread.sleep(Math.max(leastMs, Math.min(tookMs, PAUSE_MAX_MS)));
     }
 
     private String whatForbidsStop() throws InterruptedException {
@@ -207,6 +214,8 @@ final class BatchRestart {
             Optional<RolloutStatus> gate = RolloutGates.of(broker);
             gate.ifPresent(unused -> gated.add(id));
             ReplicaCount replicas = cluster.replicas(id, broker.getWorkload());
+            // In maintenance, it gets no partition that another broker can lead, so these have failed elsewhere.
+            troubledBefore.addAll(gate.isPresent() ? replicas.keptElsewhere() : List.of());
             if (replicas.unready() > 0) {
                 return gate.filter(RolloutGates::hasFailed)
                         .map(failed -> RolloutGates.describe("broker " + id, failed))
@@ -239,9 +248,9 @@ final class BatchRestart {
 
     private String whoIsNotServing() throws InterruptedException {
         for (int id : ids) {
-            List<String> unserved = served.contains(id)
+            List<String> unserved = serving.contains(id)
                     ? List.of()
-                    : cluster.replicas(id).notServed().stream()
+                    : replicasOfNew(id).notServed(served).stream()
                             .filter(name -> !troubledBefore.contains(name))
                             .toList();
             // Read second: a failed partition leaves the broker only after the broker has reported the failure.
@@ -253,9 +262,15 @@ final class BatchRestart {
             if (!failure.isEmpty()) {
                 return failure;
             }
-            served.add(id);
+            serving.add(id);
         }
         return "";
+    }
+
+    private ReplicaCount replicasOfNew(int id) throws InterruptedException {
+        ReplicaCount replicas = cluster.replicas(id);
+        replicas.addServedTo(served);
+        return replicas;
     }
 
     /** @throws MusterException if waiting is pointless, because the broker has failed a second attempt */
@@ -315,6 +330,7 @@ final class BatchRestart {
     private void awaitLeaderships() throws InterruptedException {
         listener.onProgress(RestartStep.TAKE_BACK, ids, "");
         long firstMoveEndNs = System.nanoTime() + timeout.toNanos();
+        long reportNs = System.nanoTime();
         int least = Integer.MAX_VALUE;
         cluster.allow(RETURN_PAUSE_MAX);
         while (true) {
@@ -322,7 +338,7 @@ final class BatchRestart {
             int away = 0;
             boolean isPreparing = false;
             for (int id : ids) {
-                ReplicaCount replicas = cluster.replicas(id);
+                ReplicaCount replicas = replicasOfNew(id);
                 boolean isUntested = ledBefore.contains(id) && !replicas.leadsAny();
                 away += whatHasFailed(id).isEmpty() ? Math.max(replicas.away(), isUntested ? 1 : 0) : 0;
                 isPreparing |= replicas.awaitsFirstMove() && beganNs - firstMoveEndNs < 0;
@@ -334,8 +350,11 @@ final class BatchRestart {
             if (away == 0 || cluster.isLate()) {
                 return;
             }
-            listener.onProgress(RestartStep.TAKE_BACK, ids, away + " leaderships are still on other brokers");
-            pause(beganNs);
+            if (beganNs - reportNs >= 0) {
+                reportNs = beganNs + PAUSE_MS * 1_000_000;
+                listener.onProgress(RestartStep.TAKE_BACK, ids, away + " leaderships are still on other brokers");
+            }
+            pause(beganNs, RETURN_PAUSE_MS);
         }
     }
 

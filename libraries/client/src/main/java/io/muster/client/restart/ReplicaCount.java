@@ -7,14 +7,20 @@ import io.muster.rpc.v1.PartitionInfo;
 import io.muster.rpc.v1.PartitionStatus;
 import io.muster.rpc.v1.ReplicaStatus;
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Counts a broker's replicas that are not ready yet, its unserved partitions, and its leaderships that are still with others. Not thread-safe. */
 final class ReplicaCount {
     private final int broker;
     private final HandledResources workload;
     private final List<String> troubled = new ArrayList<>();
-    private final List<String> notServed = new ArrayList<>();
+    private final List<PartitionInfo> notServed = new ArrayList<>();
+    /** By resource, the partitions that the broker serves. */
+    private final Map<String, BitSet> served = new HashMap<>();
+
     private int unready;
     private boolean leadsAny;
     private boolean isAddingAny;
@@ -38,7 +44,10 @@ final class ReplicaCount {
         }
         boolean isPreferred = partition.getReplicasList().indexOf(broker) == 0;
         if (partition.getLeader() == broker ? isUnserved : (isPreferred && isSuspected)) {
-            notServed.add(name(partition));
+            notServed.add(partition);
+        } else if (partition.getLeader() == broker
+                && partition.getObserved().getService() == PartitionStatus.Service.SERVED) {
+            of(served, partition.getResource()).set(partition.getPartition());
         }
         leadsAny |= partition.getLeader() == broker;
         isAddingAny |= partition.getAddingList().contains(broker)
@@ -81,9 +90,29 @@ final class ReplicaCount {
         return troubled;
     }
 
-    /** The unserved partitions that the broker leads, and those that prefer it but stay elsewhere after a failed lead. */
-    List<String> notServed() {
-        return notServed;
+    /** The partitions that prefer the broker, but stay elsewhere after a failed lead. */
+    List<String> keptElsewhere() {
+        return notServed.stream()
+                .filter(partition -> partition.getLeader() != broker)
+                .map(ReplicaCount::name)
+                .toList();
+    }
+
+    /** Adds the partitions that the broker serves to {@code seen}, by resource. */
+    void addServedTo(Map<String, BitSet> seen) {
+        served.forEach((resource, partitions) -> of(seen, resource).or(partitions));
+    }
+
+    /** The unserved partitions that the broker leads and those {@link #keptElsewhere}, except for those in {@code seen}. */
+    List<String> notServed(Map<String, BitSet> seen) {
+        return notServed.stream()
+                .filter(partition -> !of(seen, partition.getResource()).get(partition.getPartition()))
+                .map(ReplicaCount::name)
+                .toList();
+    }
+
+    private static BitSet of(Map<String, BitSet> byResource, String resource) {
+        return byResource.computeIfAbsent(resource, unused -> new BitSet());
     }
 
     boolean leadsAny() {

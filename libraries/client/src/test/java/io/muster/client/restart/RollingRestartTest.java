@@ -184,6 +184,38 @@ class RollingRestartTest {
     }
 
     @Test
+    void doesNotWaitForAPartitionThatFailedElsewhereDuringTheRestart() {
+        Answers.await(admin.listBrokers());
+        RestartReport report = run(SHORT, (broker, limit) -> {
+            restart(broker);
+            cluster.gate(broker.getId(), RolloutStatus.State.PASSED);
+            cluster.failedToLead.add(broker.getId());
+        });
+
+        assertThat(report.end()).as(report.reason()).isEqualTo(End.DONE);
+    }
+
+    @Test
+    void stopsAtAPartitionThatFailsOnTheNewProcessAlthoughTheGatePasses() {
+        Answers.await(admin.listBrokers());
+        RestartListener listener = (step, brokers, waitsFor) -> {
+            if (step == RestartStep.TAKE_BACK) {
+                cluster.gate(1, RolloutStatus.State.PASSED);
+                cluster.failedToLead.add(1);
+            }
+        };
+        BrokerRestarter restarter = (broker, limit) -> {
+            restart(broker);
+            cluster.gate(1, RolloutStatus.State.WAITING);
+        };
+
+        RestartReport report =
+                new RollingRestart(admin, restarter, listener, SHORT).run(cluster.plan(RestartScope.ALL));
+
+        assertThat(report.reason()).contains("broker 1 does not serve 1");
+    }
+
+    @Test
     void stillChecksForFailuresAfterAllWereServed() {
         RestartReport report = runWithFaultAtTheGate(() -> cluster.neverServes(1, NeverServed.Stage.FAILED_AGAIN));
 
