@@ -2,16 +2,23 @@ package io.muster.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.agent.Ownership;
+import io.muster.agent.Workload;
+import io.muster.config.ports.FreePorts;
 import io.muster.it.lab.Skip;
 import io.muster.rpc.v1.SetBrokerCordonRequest;
+import io.muster.testkit.cluster.TestCluster;
 import io.muster.testkit.process.NetworkLab;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Random;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -162,6 +169,37 @@ class StatusPageIT {
         browser.inspectLayouts("history");
         browser.press("Overview");
         browser.sees("#brokers", "3 up");
+    }
+
+    @Test
+    void aGateThatAFailureHasClosed() throws Exception {
+        String page = "127.0.0.1:" + new FreePorts(new Random()).next();
+        try (Browser browser = new Browser();
+                TestCluster cluster = TestCluster.start(3, id -> leading(ownership -> {}))) {
+            cluster.create("orders", 6, 2);
+            cluster.stop(3);
+            cluster.set("http.listener", page).join(3, leading(ownership -> ownership.giveUp("no such column")));
+            cluster.awaitActive();
+
+            browser.open("http://" + page + "/#/brokers/3");
+            browser.sees("#verdict", "Broker 3 has not passed the rollout gate", "no such column");
+            browser.sees("#broker", "gate closed", "closed by a failure", "no such column");
+            browser.inspectLayouts("closed-gate");
+            browser.open("http://" + page + "/metrics");
+            browser.sees("body", "muster_agent_rollout_gate_failed 1.0");
+        }
+    }
+
+    private static Workload leading(Consumer<Ownership> action) {
+        return new Workload() {
+            @Override
+            public void lead(Ownership ownership) {
+                action.accept(ownership);
+            }
+
+            @Override
+            public void release(Ownership ownership, Duration timeLeft) {}
+        };
     }
 
     @Test

@@ -168,6 +168,11 @@ public final class AgentMetrics implements AgentListener, CallbackListener {
                 "1 while the controller cannot reach this broker at its advertised address. If the broker dies, failover "
                         + "waits for the session timeout.",
                 s -> s.addressProblem().isEmpty() ? 0 : 1);
+        gauge(
+                status,
+                "rollout.gate.failed",
+                "1 while a failure keeps this broker's rollout gate closed; 0 while the gate is open or only waits.",
+                s -> s.hasRolloutFailed() ? 1 : 0);
         gauge(status, "callbacks.running", "Application callbacks in progress.", AgentStatus::callbacksRunning);
         gauge(
                 status,

@@ -21,6 +21,7 @@ import io.muster.agent.work.LeaseNotifier;
 import io.muster.client.feed.Feed;
 import io.muster.client.feed.FeedClient;
 import io.muster.client.feed.FeedListener;
+import io.muster.client.status.RolloutGates;
 import io.muster.client.transport.Channels;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
@@ -167,7 +168,8 @@ public final class Agent implements AutoCloseable {
                 0,
                 "",
                 "",
-                core.rollout().getProblem());
+                core.rollout().getProblem(),
+                false);
         this.thread = Threads.daemon("muster-agent-" + settings.nodeId(), this::run);
     }
 
@@ -286,7 +288,8 @@ public final class Agent implements AutoCloseable {
                 replicas.waiting(),
                 core.addressProblem(),
                 core.serviceProblem(),
-                core.rollout().getProblem());
+                core.rollout().getProblem(),
+                RolloutGates.hasFailed(core.rollout()));
         if (state == AgentState.ACTIVE) {
             active.complete(null);
         } else if (state == AgentState.FAILED) {

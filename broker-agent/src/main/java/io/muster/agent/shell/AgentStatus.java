@@ -23,6 +23,7 @@ import io.muster.agent.core.port.AgentState;
  * @param addressProblem why the controller cannot reach this broker at its advertised address, empty when it can
  * @param serviceProblem why this process is taken for a broken version, empty if it is not
  * @param rolloutProblem why the rollout gate is closed, empty if it is open
+ * @param hasRolloutFailed a failure has closed the rollout gate
  */
 public record AgentStatus(
         AgentState state,
@@ -42,7 +43,8 @@ public record AgentStatus(
         int partitionsWaiting,
         String addressProblem,
         String serviceProblem,
-        String rolloutProblem) {
+        String rolloutProblem,
+        boolean hasRolloutFailed) {
     /** Milliseconds of lease left at {@code nowNs}; 0 when there is none. */
     public long leaseLeftMs(long nowNs) {
         return Math.max(0, (leaseUntilNanos - nowNs) / 1_000_000);

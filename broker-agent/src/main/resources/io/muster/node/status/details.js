@@ -3,7 +3,7 @@ import {html} from './lit-html.js';
 import {ask} from './cluster.js';
 import {action} from './actions.js';
 import {changes} from './history.js';
-import {brokerProblems, brokerVitals, replicaTable, service} from './observed.js';
+import {brokerProblems, brokerVitals, gateOf, replicaTable, service} from './observed.js';
 import {age, answered, badge, brokerLink, brokerState, card, choices, count, facts, field, forecast, joined, list, number, partitionLink,
   replicas, resourceLink, table, tags, words} from './parts.js';
 
@@ -24,6 +24,7 @@ export function brokerPage({cluster, nodes}, id) {
 
   const {tone, word, by, why, sinceMs} = brokerState(broker);
   const node = nodes.find(other => other.id === id);
+  const gateProblem = gateOf(broker.observed)?.problem;
   const explanation = ask('ExplainBroker', {id});
   const loss = ask('Forecast', {suppositions: [{lostBroker: id}]});
   const drain = {kind: 'DRAIN', brokers: [id]};
@@ -36,6 +37,7 @@ export function brokerPage({cluster, nodes}, id) {
       ${facts({Address: broker.endpoint, Rack: broker.rack || 'none', Tags: explanation.reply ? tags(explanation.reply.broker.tags) : 'unknown',
         'Application version': broker.applicationVersion || 'none',
         Version: broker.version || 'unknown', Voter: broker.voter ? 'yes' : 'no', ...brokerVitals(broker)})}
+      ${gateProblem && html`<p>The gate is closed: ${gateProblem}.</p>`}
       ${answered(explanation, reply => list([...reply.reasons, ...node?.problems ?? []]))}`,
     html`<span>${action(cordon, `muster brokers ${cordon.toLowerCase()} ${id}`, 'SetBrokerCordon', {id, cordoned: !broker.cordoned})}
       ${action('Drain', `muster brokers drain ${id}`, 'Drain', drain, {operation: drain})}</span>`),

@@ -27,19 +27,25 @@ export const replicaTable = ({observed}) => observed
     [brokerLink(replica.brokerId), stateBadge(replica.state), +replica.sinceMs ? age(replica.sinceMs) : '', progress(replica), replica.error]))
   : html`<p class="quiet">The controller's version does not report the state of replicas.</p>`;
 
+const GATES = {WAITING: 'closed', FAILED: 'closed by a failure', FAILED_AGAIN: 'closed by a failure', PROVISIONAL: 'open provisionally', PASSED: 'passed'};
+
+/** The last report of a broker that is not up may be of an ended process. @param {Message | undefined} observed */
+export const gateOf = observed => observed?.up ? observed.vitals?.rollout : undefined;
+
 /** @param {Message} broker */
 export function brokerProblems({id, observed}) {
   const {failingReplicas, stuckReplicas, vitals} = observed ?? {};
   const replicas = (n, state) => n && html`<a class="badge bad" href="#/partitions?show=failing&broker=${id}">${number(n)} ${state}</a>`;
   const events = (n, noun) => n && badge('warn', count(n, noun));
   return [replicas(failingReplicas, 'failing'), replicas(stuckReplicas, 'stuck'), events(vitals?.recentLapses, 'lapse'),
-    events(vitals?.recentOverlaps, 'overlap')].filter(Boolean);
+    events(vitals?.recentOverlaps, 'overlap'), gateOf(observed)?.state.startsWith('FAILED') && badge('warn', 'gate closed')].filter(Boolean);
 }
 
 /** @param {Message} broker */
 export function brokerVitals({observed}) {
   const {recentLapses = 'unknown', recentOverlaps = 'unknown', dataFreeBytes, dataTotalBytes} = observed?.vitals ?? {};
   return {
+    'Rollout gate': GATES[gateOf(observed)?.state] ?? 'unknown',
     'Lapses in 5 min': recentLapses,
     'Overlaps in 24 h': recentOverlaps,
     'Free data space': +dataTotalBytes ? `${(dataFreeBytes / 1e9).toFixed(1)} of ${(dataTotalBytes / 1e9).toFixed(1)} GB` : 'unknown'};

@@ -116,6 +116,7 @@ final class ObservedFindings {
                         "MusterDiskFull"),
                 unhandled(cluster),
                 neverServed(cluster),
+                closedGates(cluster),
                 giveUps(cluster),
                 failingJobs(cluster),
                 refused(cluster.getRefusedBrokersList()));
@@ -197,6 +198,30 @@ final class ObservedFindings {
                                         "Broker " + first.getId(),
                                         BrokerHealth.servedOnlyElsewhere(first).orElseThrow())
                                 + ". Check the version and configuration of " + all + " before you restart any other.",
+                        "muster brokers describe " + first.getId(),
+                        "MusterCallbacksFail"));
+    }
+
+    /**
+     * A notice: the gate can stay closed for as long as a job's pause while all work is served, and a script that waits for a healthy cluster
+     * must still reach the restart that repairs it.
+     */
+    private static Optional<Finding> closedGates(ClusterStatus cluster) {
+        List<BrokerInfo> brokers = cluster.getBrokersList().stream()
+                .filter(broker ->
+                        RolloutGates.of(broker).filter(RolloutGates::hasFailed).isPresent())
+                .toList();
+        String all =
+                Findings.named("broker", brokers.stream().map(BrokerInfo::getId).toList());
+        return brokers.stream()
+                .findFirst()
+                .map(first -> finding(
+                        HEALTHY,
+                        (brokers.size() == 1 ? "" : "Failures have closed the rollout gates of " + all + ". ")
+                                + RolloutGates.describe(
+                                        "Broker " + first.getId(),
+                                        RolloutGates.of(first).orElseThrow())
+                                + ".",
                         "muster brokers describe " + first.getId(),
                         "MusterCallbacksFail"));
     }

@@ -10,6 +10,8 @@ import io.muster.rpc.v1.AddressState;
 import io.muster.rpc.v1.ClusterStatus;
 import io.muster.rpc.v1.Finding;
 import io.muster.rpc.v1.PartitionTrouble;
+import io.muster.rpc.v1.RolloutStatus;
+import io.muster.rpc.v1.RolloutStatus.State;
 import io.muster.rpc.v1.StatusReport;
 import java.nio.file.Path;
 import java.util.List;
@@ -326,5 +328,34 @@ class FindingsTest {
         cluster.addStalledVoters(2);
         assertThat(firstSentence()).startsWith("Voter 2 stopped applying the log");
         assertThat(runbooks()).containsExactly("MusterVoterBehind");
+    }
+
+    @Test
+    void aGateThatAFailureHasClosedIsShownWithoutChangingTheHealth() {
+        RolloutStatus.Builder gate = addBrokerWithGate(4).setProblem("orders/0 has failed (no such column)");
+        for (var state : List.of(State.WAITING, State.PROVISIONAL, State.PASSED)) {
+            gate.setState(state);
+            assertThat(runbooks()).as("%s", state).isEmpty();
+        }
+
+        gate.setState(State.FAILED);
+        assertThat(firstSentence())
+                .isEqualTo("Broker 4 has not passed the rollout gate: orders/0 has failed (no such column).");
+        addBrokerWithGate(5).setState(State.FAILED_AGAIN);
+        assertThat(firstSentence()).startsWith("Failures have closed the rollout gates of brokers 4, 5. Broker 4");
+        assertThat(Findings.judge(report.clone(), failure, NOW_MS).getHealth()).isEqualTo(Finding.Severity.HEALTHY);
+
+        cluster.getBrokersBuilder(0).getObservedBuilder().setUp(false);
+        assertThat(firstSentence()).as("that process may have ended").startsWith("Broker 5 has not passed");
+    }
+
+    private RolloutStatus.Builder addBrokerWithGate(int id) {
+        return cluster.addBrokersBuilder()
+                .setId(id)
+                .setState(BrokerState.UNFENCED)
+                .getObservedBuilder()
+                .setUp(true)
+                .getVitalsBuilder()
+                .getRolloutBuilder();
     }
 }

@@ -103,7 +103,7 @@ final class TruthOracle {
                         controller.unit().context(observation),
                         log.logEndIndex() == log.commitIndex());
         world.brokers().forEach(broker -> checkBroker(broker, report));
-        status.getBrokersList().forEach(broker -> checkRolloutGate(broker, world.broker(broker.getId())));
+        status.getBrokersList().forEach(broker -> checkRolloutGate(broker, world.broker(broker.getId()), report));
         require(
                 !controller.heartbeats().hasRejected(REJECTION_NS) || has(report, "MusterBrokersRefused"),
                 () -> "health omits a rejected broker");
@@ -143,6 +143,7 @@ final class TruthOracle {
         SimBroker process = facts.process();
         if (broker.getObserved().hasVitals()) {
             BrokerVitals.Builder vitals = broker.getObservedBuilder().getVitalsBuilder();
+            vitals.clearRollout(); // checkRolloutGate checks it
             if (process == null || process.hasFailedJobs()) {
                 vitals.clearFailingJobs();
             }
@@ -196,7 +197,7 @@ final class TruthOracle {
         if (facts.has(replica -> replica.isFailing || replica.isStuck)) {
             require(
                     observation.sets().hasFault(state.slot())
-                            && has(report, "MusterCallbacksFail", "MusterCallbacksHung"),
+                            && warns(report, "MusterCallbacksFail", "MusterCallbacksHung"),
                     () -> "health omits a failing or stuck replica: " + shown.get());
         }
     }
@@ -254,17 +255,16 @@ final class TruthOracle {
                 !isShownDeparted || (broker.registered().isFenced() && (process == null || process.isLeaving())),
                 () -> "a broker is wrongly shown as departed: " + id);
         if (process != null && broker.isSteady() && process.outagesAged(REPORTED_NS, LAPSE_WINDOW_NS) >= LAPSES_MIN) {
-            require(
-                    report.getFindingsList().stream()
-                            .anyMatch(finding ->
-                                    !isNotice(finding) && finding.getRunbook().equals("MusterLeasesLapse")),
-                    () -> "health omits the repeated lapses of broker " + id);
+            require(warns(report, "MusterLeasesLapse"), () -> "health omits the repeated lapses of broker " + id);
         }
     }
 
-    private void checkRolloutGate(BrokerInfo shown, BrokerFacts broker) {
+    private void checkRolloutGate(BrokerInfo shown, BrokerFacts broker, StatusReport report) {
         SimBroker process = broker.process();
         RolloutStatus gate = RolloutGates.of(shown).orElse(null);
+        require(
+                gate == null || !RolloutGates.hasFailed(gate) || has(report, "MusterCallbacksFail"),
+                () -> "health omits the closed rollout gate of broker " + shown.getId());
         if (process == null || gate == null || !broker.isSteady()) {
             return;
         }
@@ -370,6 +370,11 @@ final class TruthOracle {
 
     private static boolean has(StatusReport report, String... runbooks) {
         return report.getFindingsList().stream().map(Finding::getRunbook).anyMatch(List.of(runbooks)::contains);
+    }
+
+    private static boolean warns(StatusReport report, String... runbooks) {
+        return report.getFindingsList().stream()
+                .anyMatch(finding -> !isNotice(finding) && List.of(runbooks).contains(finding.getRunbook()));
     }
 
     private void require(boolean holds, Supplier<String> otherwise) {
