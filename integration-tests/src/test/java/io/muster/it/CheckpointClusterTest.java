@@ -115,7 +115,7 @@ class CheckpointClusterTest {
                     () -> run(cluster, anna, "checkpoints set orders/0 --base64 Nw==")
                                     .code()
                             == 0);
-            assertThat(run(cluster, anna, "health").out()).contains("rewinds checkpoints");
+            assertThat(run(cluster, anna, "health").out()).doesNotContain("restore");
             run(cluster, anna, "resources resume orders");
             assertThat(owners.readAfter(second)).isEqualTo("7");
         }

@@ -16,6 +16,7 @@ import io.muster.controller.rpc.history.RecentChanges;
 import io.muster.controller.runtime.ControllerRuntime;
 import io.muster.log.v1.OperationRecord;
 import io.muster.metadata.image.Applied;
+import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.Operations;
 import io.muster.metadata.image.PartitionState;
@@ -41,6 +42,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 
 /**
  * The cluster at a glance. It listens to the log on every voter, so a new controller knows the recent past and since when something is
@@ -48,6 +50,7 @@ import java.util.function.LongSupplier;
  */
 public final class StatusSummary implements LogListener {
     private static final int RESOURCES_SHOWN = 20;
+    private static final int PARTITIONS_SAMPLED = 100;
 
     private final ControllerRuntime controller;
     private final LongSupplier nanoClock;
@@ -162,11 +165,12 @@ public final class StatusSummary implements LogListener {
         MetadataImage image = observation.image();
         status.setPartitions((int) image.partitionCount()).setResourceCount(image.resourceCount());
         image.resourceIndex().paused().stream()
-                .filter(Resource::isDurable)
+                .filter(resource -> resource.isDurable() && isUnledSinceRestore(image, resource))
                 .limit(RESOURCES_SHOWN)
                 .forEach(resource -> status.addPausedDurableResources(resource.name()));
         image.resourceIndex().paused().stream()
-                .filter(resource -> !resource.isDurable() && image.checkpoints().anyIn(resource))
+                .filter(resource -> !resource.isDurable() && isUnledSinceRestore(image, resource))
+                .filter(image.checkpoints()::anyIn)
                 .limit(RESOURCES_SHOWN)
                 .forEach(resource -> status.addPausedCheckpointResources(resource.name()));
         int[] brokers =
@@ -181,6 +185,14 @@ public final class StatusSummary implements LogListener {
                 spread.addReplicas(replicas);
             }
         }
+    }
+
+    /** Tells the pause of a restore or a recovery from an operator's. A resume affects all partitions, so the first few are enough. */
+    private static boolean isUnledSinceRestore(MetadataImage image, Resource resource) {
+        return resource.partitions() > 0
+                && IntStream.range(0, Math.min(resource.partitions(), PARTITIONS_SAMPLED))
+                        .mapToLong(p -> image.partitionAt(resource.slotOf(p)).leaderEpoch())
+                        .allMatch(epoch -> Generation.isUnconfirmed(resource.id(), epoch, image.nextOffset()));
     }
 
     /** @param brokers all broker ids, ascending */
