@@ -333,3 +333,20 @@ groups:
           summary: "The metadata takes {{ $value | humanizePercentage }} of its quota"
           description: "At the quota, new resources, partitions, replicas and properties are rejected."
           runbook: docs/runbooks/MusterMetadataQuota.md
+      - alert: MusterCheckpointQuota
+        expr: muster_checkpoints_size_bytes / muster_checkpoints_quota_bytes > 0.8 and on (job, instance) muster_controller_active == 1
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Checkpoints take {{ $value | humanizePercentage }} of their quota"
+          description: "At the quota, a partition's first checkpoint and a larger one are rejected."
+          runbook: docs/runbooks/MusterCheckpointQuota.md
+      - alert: MusterCheckpointsRejected
+        expr: sum by (job) (increase(muster_agent_saves_rejected_total[1h])) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "Saves of checkpoints were rejected in the last hour"
+          description: "The next owners of those partitions repeat the work since the last stored checkpoint."
+          runbook: docs/runbooks/MusterCheckpointsRejected.md

@@ -133,6 +133,30 @@ tests:
       - {series: 'muster_metadata_quota_bytes{job="follower",instance="1"}', values: '100x40'}
     promql_expr_test:
       - {expr: 'count by (job) (ALERTS{alertname="MusterMetadataQuota",alertstate="firing"})', eval_time: 2m, exp_samples: [{labels: '{job="full"}', value: 1}]}
+  - name: checkpoints near their quota
+    interval: 5s
+    input_series:
+      - {series: 'muster_controller_active{job="full",instance="1"}', values: '1x40'}
+      - {series: 'muster_checkpoints_size_bytes{job="full",instance="1"}', values: '81x40'}
+      - {series: 'muster_checkpoints_quota_bytes{job="full",instance="1"}', values: '100x40'}
+      - {series: 'muster_controller_active{job="roomy",instance="1"}', values: '1x40'}
+      - {series: 'muster_checkpoints_size_bytes{job="roomy",instance="1"}', values: '79x40'}
+      - {series: 'muster_checkpoints_quota_bytes{job="roomy",instance="1"}', values: '100x40'}
+      - {series: 'muster_controller_active{job="follower",instance="1"}', values: '0x40'}
+      - {series: 'muster_checkpoints_size_bytes{job="follower",instance="1"}', values: '81x40'}
+      - {series: 'muster_checkpoints_quota_bytes{job="follower",instance="1"}', values: '100x40'}
+    promql_expr_test:
+      - {expr: 'count by (job) (ALERTS{alertname="MusterCheckpointQuota",alertstate="firing"})', eval_time: 2m, exp_samples: [{labels: '{job="full"}', value: 1}]}
+  - name: rejected saves raise one alert for an hour
+    interval: 1m
+    input_series:
+      - {series: 'muster_agent_saves_rejected_total{job="a",instance="1"}', values: '0x5 1x80'}
+      - {series: 'muster_agent_saves_rejected_total{job="a",instance="2"}', values: '0x5 7x80'}
+      - {series: 'muster_agent_saves_rejected_total{job="restarted",instance="1"}', values: '3x5 0x80'}
+    promql_expr_test:
+      - {expr: 'ALERTS{alertname="MusterCheckpointsRejected",alertstate="firing"}', eval_time: 4m, exp_samples: []}
+      - {expr: 'count by (job) (ALERTS{alertname="MusterCheckpointsRejected",alertstate="firing"})', eval_time: 60m, exp_samples: [{labels: '{job="a"}', value: 1}]}
+      - {expr: 'ALERTS{alertname="MusterCheckpointsRejected",alertstate="firing"}', eval_time: 70m, exp_samples: []}
   - name: partitions that have a leader and are not served
     interval: 5s
     input_series:

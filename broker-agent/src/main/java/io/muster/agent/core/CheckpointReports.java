@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -78,10 +79,13 @@ final class CheckpointReports {
     private final Set<Saves> urgent = new LinkedHashSet<>();
     /** Those whose save in flight is to be sent again. */
     private final Set<Saves> repeats = new LinkedHashSet<>();
+    /** By result, which merged saves share; oldest first. */
+    private final Map<CompletableFuture<Void>, Long> pendingSinceNs = new LinkedHashMap<>();
 
     private Session session = Session.UNCONFIRMED;
     private boolean controllerStores;
     private long lastSequence;
+    private long rejectedSaves;
     private int ordinaryBytes;
     private int urgentBytes;
 
@@ -112,7 +116,7 @@ final class CheckpointReports {
     }
 
     /** The replica takes a step. */
-    void update(LocalReplica replica) {
+    void update(LocalReplica replica, long nowNs) {
         Grant grant = replica.grant();
         Saves saves = byPartition.isEmpty() ? null : byPartition.get(replica.partition());
         if (saves == null && grant != null && grant.ownership().checkpoints().hasUnsent()) {
@@ -128,12 +132,12 @@ final class CheckpointReports {
         } else if (grant == null || saves.ownership.hasBeenLost()) {
             fail(saves);
             saves.isUrgent = true; // the next lead at this epoch waits for the result
-            schedule(saves);
+            schedule(saves, nowNs);
         } else {
             // A hand-over that waits for a long action could take hours, so its saves keep to the rate.
             saves.isUrgent = (saves.ownership.refusesActions() || grant.isFinishing())
                     && !(grant.outwaitsTimeout() && saves.ownership.hasActions());
-            schedule(saves);
+            schedule(saves, nowNs);
         }
     }
 
@@ -142,12 +146,16 @@ final class CheckpointReports {
         return (target.leads() || target.releases()) && target.leaderEpoch() == ownership.epoch();
     }
 
-    private void schedule(Saves saves) {
+    private void schedule(Saves saves, long nowNs) {
+        Save unsent = saves.ownership.checkpoints().peek();
+        if (unsent != null) {
+            pendingSinceNs.putIfAbsent(unsent.result(), nowNs);
+        }
         if (saves.inFlight != null) {
             if (saves.isUrgent && !saves.wasSentAsUrgent) {
                 repeats.add(saves);
             }
-        } else if (saves.ownership.checkpoints().hasUnsent()) {
+        } else if (unsent != null) {
             (saves.isUrgent ? ordinary : urgent).remove(saves);
             (saves.isUrgent ? urgent : ordinary).add(saves);
         }
@@ -212,7 +220,24 @@ final class CheckpointReports {
     }
 
     private void fail(Save save, RuntimeException failure) {
+        pendingSinceNs.remove(save.result());
         stages.execute(() -> save.result().completeExceptionally(failure));
+    }
+
+    private void succeed(Save save) {
+        pendingSinceNs.remove(save.result());
+        stages.execute(() -> save.result().complete(null));
+    }
+
+    /** How long the oldest save without a result has waited; 0 if there is none. */
+    long oldestPendingNs(long nowNs) {
+        return pendingSinceNs.isEmpty()
+                ? 0
+                : nowNs - pendingSinceNs.values().iterator().next();
+    }
+
+    long rejectedSaves() {
+        return rejectedSaves;
     }
 
     // ---- the session
@@ -270,7 +295,7 @@ final class CheckpointReports {
             return;
         }
         if (isStored(saves, save.value())) {
-            stages.execute(() -> save.result().complete(null));
+            succeed(save);
             ended.add(saves.replica);
             return;
         }
@@ -328,18 +353,18 @@ final class CheckpointReports {
         resolve(results.getStoredList(), ended, (saves, save) -> {
             saves.isInDoubt = false;
             saves.ownership.checkpoints().committed(save.value());
-            stages.execute(() -> save.result().complete(null));
+            succeed(save);
         });
         resolve(results.getFencedList(), ended, (saves, save) -> fail(save, unknownOutcome(saves)));
-        resolve(
-                results.getRejectedList(),
-                ended,
-                (saves, save) -> fail(
-                        save,
-                        new MusterException(
-                                ErrorCode.FAILED_PRECONDITION,
-                                "The checkpoint of " + saves.replica.partition() + " was not stored. "
-                                        + results.getRejection())));
+        resolve(results.getRejectedList(), ended, (saves, save) -> {
+            rejectedSaves++;
+            fail(
+                    save,
+                    new MusterException(
+                            ErrorCode.FAILED_PRECONDITION,
+                            "The checkpoint of " + saves.replica.partition() + " was not stored. "
+                                    + results.getRejection()));
+        });
         return ended;
     }
 

@@ -145,7 +145,7 @@ final class Ownerships {
     /** Closes or ends the replica's ownership if that is due, and starts its release timeout if a hand-over waits. */
     void update(LocalReplica replica, Standing standing, long nowNs) {
         closeIfLost(replica, standing, nowNs);
-        checkpoints.update(replica);
+        checkpoints.update(replica, nowNs);
         replica.takeEnded(checkpoints::finish).ifPresent(ended -> {
             owning.remove(replica);
             guards.remove(replica.partition());

@@ -1,6 +1,7 @@
 package io.muster.agent.metrics;
 
 import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
@@ -123,6 +124,15 @@ public final class AgentMetrics implements AgentListener, CallbackListener {
                 .register(registry);
         Gauge.builder("muster.agent.jobs.failing", failingJobs)
                 .description("Led partitions whose periodic job has failed at least three times in a row.")
+                .register(registry);
+        Gauge.builder("muster.agent.oldest.pending.save", () -> status.get().oldestPendingSaveNs() / 1e9)
+                .description("Age of the oldest save of a checkpoint that has no result yet; 0 if there is none.")
+                .baseUnit("seconds")
+                .register(registry);
+        // This counter refers to the supplier weakly; the gauges keep it alive.
+        FunctionCounter.builder("muster.agent.saves.rejected", status, s -> (double)
+                        s.get().rejectedSaves())
+                .description("Saves of checkpoints that were rejected, because of a full quota or the format level.")
                 .register(registry);
         for (AgentState state : AgentState.values()) {
             Gauge.builder("muster.agent.state", () -> status.get().state() == state ? 1 : 0)

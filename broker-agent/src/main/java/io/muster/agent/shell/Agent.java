@@ -169,7 +169,9 @@ public final class Agent implements AutoCloseable {
                 "",
                 "",
                 core.rollout().getProblem(),
-                false);
+                false,
+                0,
+                0);
         this.thread = Threads.daemon("muster-agent-" + settings.nodeId(), this::run);
     }
 
@@ -289,7 +291,9 @@ public final class Agent implements AutoCloseable {
                 core.addressProblem(),
                 core.serviceProblem(),
                 core.rollout().getProblem(),
-                RolloutGates.hasFailed(core.rollout()));
+                RolloutGates.hasFailed(core.rollout()),
+                core.oldestPendingSaveNs(CLOCK.getAsLong()),
+                core.rejectedSaves());
         if (state == AgentState.ACTIVE) {
             active.complete(null);
         } else if (state == AgentState.FAILED) {

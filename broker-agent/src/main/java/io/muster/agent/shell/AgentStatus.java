@@ -24,6 +24,8 @@ import io.muster.agent.core.port.AgentState;
  * @param serviceProblem why this process is taken for a broken version, empty if it is not
  * @param rolloutProblem why the rollout gate is closed, empty if it is open
  * @param hasRolloutFailed a failure has closed the rollout gate
+ * @param oldestPendingSaveNs how long the oldest save of a checkpoint has waited for its result, 0 if none is pending
+ * @param rejectedSaves saves of checkpoints that were rejected since the start
  */
 public record AgentStatus(
         AgentState state,
@@ -44,7 +46,9 @@ public record AgentStatus(
         String addressProblem,
         String serviceProblem,
         String rolloutProblem,
-        boolean hasRolloutFailed) {
+        boolean hasRolloutFailed,
+        long oldestPendingSaveNs,
+        long rejectedSaves) {
     /** Milliseconds of lease left at {@code nowNs}; 0 when there is none. */
     public long leaseLeftMs(long nowNs) {
         return Math.max(0, (leaseUntilNanos - nowNs) / 1_000_000);

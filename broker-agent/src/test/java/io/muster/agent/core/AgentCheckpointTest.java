@@ -111,6 +111,43 @@ class AgentCheckpointTest {
         assertThat(sent()).noneMatch(CheckpointSave::getUrgent);
     }
 
+    private long oldestPendingMs() {
+        return rig.core.oldestPendingSaveNs(rig.nowNs) / 1_000_000;
+    }
+
+    @Test
+    void aSaveIsPendingFromTheFirstValueThatItReplacedUntilItsResult() {
+        Ownership owner = rig.leading(1, ME).owned();
+        var first = save(owner, "1");
+        rig.passWithLease(1_000);
+        var second = save(owner, "2");
+        rig.passWithLease(1_000);
+        var third = save(owner, "3");
+        assertThat(oldestPendingMs()).isEqualTo(2_000);
+
+        storeLast();
+        assertThat(first).isCompleted();
+        assertThat(oldestPendingMs()).isEqualTo(1_000);
+        assertThat(rig.core.rejectedSaves()).isZero();
+
+        answer(CheckpointResults.newBuilder().addRejected(lastSent().getSequence()));
+        assertThat(List.of(second, third)).allMatch(CompletableFuture::isCompletedExceptionally);
+        assertThat(oldestPendingMs()).isZero();
+        assertThat(rig.core.rejectedSaves()).isOne();
+    }
+
+    @Test
+    void theSavesOfALostOwnershipAreNeitherPendingNorRejected() {
+        Ownership owner = rig.leading(1, ME).owned();
+        var saves = List.of(save(owner, "sent"), save(owner, "unsent"));
+
+        rig.pass(60_000);
+
+        assertThat(saves).allMatch(CompletableFuture::isCompletedExceptionally);
+        assertThat(oldestPendingMs()).isZero();
+        assertThat(rig.core.rejectedSaves()).isZero();
+    }
+
     @Test
     void aValueOverTheLimitIsRefusedAtOnce() {
         Ownership owner = rig.leading(1, ME).owned();

@@ -2,7 +2,9 @@ package io.muster.controller.decide;
 
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
+import io.muster.metadata.image.Checkpoint;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.MetadataSize;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -25,7 +27,7 @@ public record MetadataQuota(long bytes, int voter) {
 
     private static final double SMALL_HEAP_SHARE = 0.4;
 
-    /** The alert MusterMetadataQuota has the same threshold. */
+    /** The alerts MusterMetadataQuota and MusterCheckpointQuota have the same threshold. */
     private static final double WARNING_SHARE = 0.8;
 
     /** Collectors report slightly different sizes for the same -Xmx. */
@@ -97,14 +99,35 @@ public record MetadataQuota(long bytes, int voter) {
 
     /** Why checkpoints cannot grow by {@code moreBytes}, as a message; empty if they can. */
     public Optional<String> checkpointShortage(MetadataImage image, long moreBytes) {
-        long used = image.checkpoints().sizeBytes();
-        if (moreBytes > 0 && used + moreBytes > bytes / CHECKPOINT_DIVISOR) {
-            return Optional.of(
-                    "Checkpoints take " + size(used) + " of their quota of " + size(bytes / CHECKPOINT_DIVISOR)
-                            + ", a limit set by the heap of voter " + voter
-                            + "; save smaller values, clear unused ones, or give the voters more heap.");
+        if (moreBytes > 0 && image.checkpoints().sizeBytes() + moreBytes > checkpointBytes()) {
+            return Optional.of(checkpointUsage(image));
         }
         return fits(image, moreBytes) ? Optional.empty() : Optional.of(Sentences.begin(usage(image)) + ".");
+    }
+
+    /** The limit on the checkpoints' part of the metadata. */
+    public long checkpointBytes() {
+        return bytes / CHECKPOINT_DIVISOR;
+    }
+
+    /** Why a save of the largest size would be rejected, as a message; empty if it would not, or if no partition has a checkpoint. */
+    public Optional<String> checkpointsFull(MetadataImage image) {
+        return image.checkpoints().count() == 0
+                ? Optional.empty()
+                : checkpointShortage(image, MetadataSize.ofCheckpoint(Checkpoint.MAX_BYTES));
+    }
+
+    /** For {@code muster health}; empty while checkpoints have enough room. */
+    public Optional<String> checkpointsNearlyFull(MetadataImage image) {
+        return image.checkpoints().sizeBytes() > WARNING_SHARE * checkpointBytes()
+                ? Optional.of(checkpointUsage(image))
+                : Optional.empty();
+    }
+
+    private String checkpointUsage(MetadataImage image) {
+        return "Checkpoints take " + size(image.checkpoints().sizeBytes()) + " of their quota of "
+                + size(checkpointBytes()) + ", a limit set by the heap of voter " + voter
+                + "; save smaller values, clear unused ones, or give the voters more heap.";
     }
 
     /** For {@code muster health}; empty while there is enough room. */

@@ -102,6 +102,10 @@ record PolledMeters(MeterRegistry registry, ControllerRuntime controller) {
                 "muster.metadata.quota.bytes",
                 "Size beyond which metadata growth is rejected; it follows from the smallest voter's heap",
                 u -> (double) u.quota().bytes());
+        gauge("muster.checkpoints.size.bytes", "Estimated heap that checkpoints take on each voter", u ->
+                (double) u.image().checkpoints().sizeBytes());
+        gauge("muster.checkpoints.quota.bytes", "Size beyond which a first or a larger checkpoint is rejected", u ->
+                (double) u.quota().checkpointBytes());
         gauge("muster.resources", "Resources", u -> u.image().resourceCount());
     }
 

@@ -79,8 +79,12 @@ public final class CheckpointHandle {
     }
 
     public boolean hasUnsent() {
-        Save save = unsent.get();
-        return save != null && save != SEALED;
+        return peek() != null;
+    }
+
+    /** The unsent save; null if there is none. */
+    public @Nullable Save peek() {
+        return orNull(unsent.get());
     }
 
     /** Removes the unsent save, and returns it; null if there is none. */

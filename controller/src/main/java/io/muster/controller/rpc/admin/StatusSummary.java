@@ -114,6 +114,8 @@ public final class StatusSummary implements LogListener {
                 .setLeaseMs(liveness.leaseMs())
                 .setSessionTimeoutMs(TimeUnit.NANOSECONDS.toMillis(liveness.sessionTimeoutNs()));
         controller.quota().warning(image).ifPresent(status::setMetadataQuotaWarning);
+        controller.quota().checkpointsFull(image).ifPresent(status::setCheckpointsFull);
+        controller.quota().checkpointsNearlyFull(image).ifPresent(status::setCheckpointsNearlyFull);
         addNodes(observation, status);
         addLinks(status);
         addResources(observation, status);

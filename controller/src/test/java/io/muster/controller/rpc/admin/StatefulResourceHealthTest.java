@@ -1,16 +1,19 @@
 package io.muster.controller.rpc.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import com.google.protobuf.ByteString;
 import io.muster.client.status.Findings;
 import io.muster.controller.Rig;
 import io.muster.controller.decide.Decider;
+import io.muster.controller.decide.MetadataQuota;
 import io.muster.controller.decide.checkpoint.SaveCheckpoints;
 import io.muster.controller.decide.resource.AlterResource;
 import io.muster.controller.decide.resource.CreateResource;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.Generation;
+import io.muster.metadata.image.MetadataSize;
 import io.muster.metadata.image.PartitionState;
 import io.muster.rpc.v1.AlterResourceRequest;
 import io.muster.rpc.v1.CheckpointSave;
@@ -19,6 +22,7 @@ import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.Finding;
 import io.muster.rpc.v1.StatusReport;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -100,5 +104,26 @@ class StatefulResourceHealthTest {
         setPaused(true);
 
         assertThat(findingsAbout("restore")).isEmpty();
+    }
+
+    @Test
+    void checkpointsNearTheirQuotaAreANoticeAndAWarningWhenSavesAreRejected() {
+        create(StateKind.STATE_NONE, 30);
+        rig.controller.setQuota(new MetadataQuota(4 * 20 * MetadataSize.ofCheckpoint(2_100), 1));
+        IntStream.range(0, 15).forEach(p -> assertThat(save(p, 2_100)).isTrue());
+        assertThat(findingsAbout("their quota")).isEmpty();
+
+        IntStream.range(15, 19).forEach(p -> assertThat(save(p, 2_100)).isTrue());
+        assertThat(findingsAbout("their quota"))
+                .extracting(Finding::getSeverity, Finding::getRunbook)
+                .containsExactly(tuple(Finding.Severity.HEALTHY, "MusterCheckpointQuota"));
+
+        assertThat(List.of(save(19, 2_100), save(20, 2_100))).containsExactly(true, false);
+        assertThat(findingsAbout("their quota"))
+                .extracting(Finding::getSeverity, Finding::getRunbook)
+                .containsExactly(tuple(Finding.Severity.WARNING, "MusterCheckpointsRejected"));
+
+        IntStream.range(0, 5).forEach(p -> assertThat(save(p, 8)).isTrue());
+        assertThat(findingsAbout("their quota")).isEmpty();
     }
 }

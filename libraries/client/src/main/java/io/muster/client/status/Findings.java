@@ -237,6 +237,16 @@ public final class Findings {
         if (cluster.hasMetadataQuotaWarning()) {
             add(WARNING, cluster.getMetadataQuotaWarning(), "muster resources list", "MusterMetadataQuota");
         }
+        if (cluster.hasCheckpointsFull()) {
+            add(
+                    WARNING,
+                    "A partition's first checkpoint, or a larger one, is rejected if it does not fit. "
+                            + cluster.getCheckpointsFull(),
+                    "muster checkpoints list",
+                    "MusterCheckpointsRejected");
+        } else if (cluster.hasCheckpointsNearlyFull()) { // a notice, because every save still fits
+            add(HEALTHY, cluster.getCheckpointsNearlyFull(), "muster checkpoints list", "MusterCheckpointQuota");
+        }
     }
 
     private void data(ClusterStatus cluster) {

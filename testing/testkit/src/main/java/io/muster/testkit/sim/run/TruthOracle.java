@@ -110,6 +110,11 @@ final class TruthOracle {
         boolean isOverQuota =
                 controller.image().sizeBytes() >= controller.unit().quota().bytes();
         require(!isOverQuota || has(report, "MusterMetadataQuota"), () -> "health omits the exhausted metadata quota");
+        require(
+                !isOverQuota
+                        || controller.image().checkpoints().count() == 0
+                        || warns(report, "MusterCheckpointsRejected"),
+                () -> "health omits that checkpoints have no room");
         // A full broker justifies the shortage, and a restore the forgotten copies; every other finding needs its own
         // cause.
         ClusterStatus.Builder unexplained = status.toBuilder();
@@ -326,7 +331,7 @@ final class TruthOracle {
                         || facts.state.isMoving()
                         || (facts.isActing
                                 && cluster.recentFailures().awaitingOwner().contains(facts.state.slot())));
-            case "MusterMetadataQuota" -> isOverQuota;
+            case "MusterMetadataQuota", "MusterCheckpointsRejected" -> isOverQuota;
             case "MusterOwnershipOverlap", "MusterDiskFull" -> false;
             default -> partitions.anyMatch(facts -> !facts.isHealthy() || facts.state.isMoving());
         };
