@@ -1,5 +1,6 @@
 package io.muster.it;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.agent.Ownership;
@@ -187,6 +188,24 @@ class StatusPageIT {
             browser.inspectLayouts("closed-gate");
             browser.open("http://" + page + "/metrics");
             browser.sees("body", "muster_agent_rollout_gate_failed 1.0");
+        }
+    }
+
+    @Test
+    void aCheckpointWithoutItsValue() throws Exception {
+        String page = "127.0.0.1:" + new FreePorts(new Random()).next();
+        try (Browser browser = new Browser();
+                TestCluster cluster = TestCluster.of(1).set("http.listener", page)) {
+            cluster.joinAll(id -> leading(ownership -> ownership.saveCheckpoint("cursor-41".getBytes(UTF_8))));
+            cluster.create("orders", 1, 1);
+
+            browser.open("http://" + page + "/#/partitions/orders/0");
+            browser.sees("#partition", "Checkpoint: 9 bytes, written ", " ago");
+            browser.inspectLayouts("checkpoint");
+            assertThat(browser.evaluate("fetch('api/ExplainPartition?q='"
+                            + " + encodeURIComponent('{\"resource\": \"orders\"}')).then(reply => reply.text())"))
+                    .contains("\"sizeBytes\":9")
+                    .doesNotContain("\"value\"");
         }
     }
 

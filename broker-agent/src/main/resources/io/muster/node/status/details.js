@@ -53,12 +53,13 @@ export function partitionPage(resource, partition) {
   const explanation = ask('ExplainPartition', {resource, partition});
   const isParked = explanation.reply?.partition.phase === 'PARKED';
   return [
-    card('partition', `Partition ${resource}/${partition}`, '', answered(explanation, ({partition: p, leaderReason, movement}) => html`
+    card('partition', `Partition ${resource}/${partition}`, '', answered(explanation, ({partition: p, leaderReason, movement, checkpoint}) => html`
       <p class="big">${p.leader < 0 ? 'No leader' : html`Led by broker ${brokerLink(p.leader)}`}</p>
       <p>${service(p)}</p>
       <p>Assignment: ${words(p.phase)}, leader epoch ${p.leaderEpoch}</p>
       <p>Resource: ${resourceLink(resource)}</p>
       <p>Replicas: ${replicas(p)}</p>
+      ${checkpoint ? html`<p>Checkpoint: ${count(checkpoint.sizeBytes, 'byte')}, written ${age(checkpoint.timestampMs)} ago</p>` : ''}
       ${p.minReady ? html`<p>A write needs ${p.minReady} ready. ${p.leader >= 0 && p.ready.length < p.minReady ? badge('bad', 'Writes are refused') : ''}</p>` : ''}
       ${p.leader < 0 ? html`<p>Waits for: ${words(p.waitsFor)} ${joined(p.waitsForBrokers.map(brokerLink))}</p>` : ''}
       ${list([p.reason, leaderReason, movement].filter(Boolean))}`),

@@ -42,7 +42,8 @@ final class CheckpointListing {
         return page.build();
     }
 
-    private static CheckpointInfo info(MetadataImage image, Resource resource, int partition, boolean withValue) {
+    /** The partition must have a checkpoint. */
+    static CheckpointInfo info(MetadataImage image, Resource resource, int partition, boolean withValue) {
         Checkpoint checkpoint =
                 image.checkpoints().at(resource.slotOf(partition)).orElseThrow();
         CheckpointInfo.Builder info = CheckpointInfo.newBuilder()

@@ -116,6 +116,9 @@ final class ResourceQueries {
                     .reply()
                     .setOldestActionMs(observation.oldestActionMs(state))
                     .setPartition(View.partition(observation, state));
+            if (image.checkpoints().at(state.slot()).isPresent()) {
+                explained.setCheckpoint(CheckpointListing.info(image, state.resource(), state.partition(), false));
+            }
             if (request.hasBroker()) {
                 KnownBrokers.named(image, request.getBroker());
             }
