@@ -122,7 +122,7 @@ class CommandLineTest {
 
         assertThat(outcome.code()).as(outcome.err()).isZero();
         assertThat(outcome.out().lines()).hasSize(5).last().asString().contains("epoch 36 -> 42");
-        assertThat(outcome.err()).isEqualTo("2 changes; the log is kept from offset 30.\n");
+        assertThat(outcome.err()).isEqualTo("2 changes; the log is kept from offset 30 (2026-01-01T00:00:00Z).\n");
         assertThat(controller.asked).singleElement().satisfies(r -> {
             assertThat(r.getResource()).isEqualTo("orders");
             assertThat(r.getPartition()).isEqualTo(3);

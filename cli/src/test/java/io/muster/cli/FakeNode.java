@@ -513,6 +513,7 @@ final class FakeNode implements AutoCloseable {
             for (int i = 0; i < changes; i++) {
                 observer.onNext(ReadHistoryReply.newBuilder()
                         .setFirstOffset(30)
+                        .setFirstTimestampMs(1_767_225_600_000L)
                         .setOffset(71)
                         .addChanges(change(41 + i))
                         .build());

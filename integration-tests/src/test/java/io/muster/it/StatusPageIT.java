@@ -202,7 +202,7 @@ class StatusPageIT {
             browser.open("http://" + page + "/#/partitions/orders/0");
             browser.sees("#partition", "Checkpoint: 9 bytes, written ", " ago");
             browser.inspectLayouts("checkpoint");
-            assertThat(browser.evaluate("fetch('api/ExplainPartition?q='"
+            assertThat(browser.evaluate("fetch('status/api/ExplainPartition?request='"
                             + " + encodeURIComponent('{\"resource\": \"orders\"}')).then(reply => reply.text())"))
                     .contains("\"sizeBytes\":9")
                     .doesNotContain("\"value\"");

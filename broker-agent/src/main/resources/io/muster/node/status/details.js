@@ -11,8 +11,10 @@ const MINUTE_MS = 60_000;
 const MOVES_SHOWN = 10;
 const HISTORY_SHOWN = 500;
 
+const reach = ({firstTimestampMs}) => +firstTimestampMs ? html`<p class="quiet">This history reaches back ${age(firstTimestampMs)}.</p>` : '';
+
 const lastChanges = filter =>
-  card('history', 'Last changes', 'full', answered(ask('ReadHistory', {...filter, limit: 50}), reply => changes(reply.changes)));
+  card('history', 'Last changes', 'full', answered(ask('ReadHistory', {...filter, limit: 50}), reply => [changes(reply.changes), reach(reply)]));
 
 export function brokerPage({cluster, nodes}, id) {
   const broker = cluster.brokers.find(other => other.id === id);
@@ -81,6 +83,6 @@ export function historyPage({cluster}) {
     ${answered(ask('ReadHistory', {broker, resource, actor, kinds, limit: HISTORY_SHOWN}), reply => {
       const recent = reply.changes.filter(isRecent);
       return html`${recent.length === HISTORY_SHOWN ? html`<p class="quiet">These are the newest ${HISTORY_SHOWN}. Use a filter to see older ones.</p>` : ''}
-        ${changes(recent)}`;
+        ${changes(recent)} ${reach(reply)}`;
     })}`);
 }

@@ -22,6 +22,7 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the calls of a {@link MusterAdmin} on daemon threads, against the current controller. Thread-safe. */
@@ -55,7 +56,14 @@ final class AdminCalls implements AutoCloseable {
 
     <T> CompletionStage<@Nullable Void> stream(
             BiConsumer<AdminServiceStub, StreamObserver<T>> question, Consumer<T> out) {
-        return start(() -> CompletableFuture.runAsync(() -> call().stream(question, out), threads));
+        return stream(UnaryOperator.identity(), question, out);
+    }
+
+    <T> CompletionStage<@Nullable Void> stream(
+            UnaryOperator<ControllerCall> options,
+            BiConsumer<AdminServiceStub, StreamObserver<T>> question,
+            Consumer<T> out) {
+        return start(() -> CompletableFuture.runAsync(() -> options.apply(call()).stream(question, out), threads));
     }
 
     <T> CompletionStage<T> run(Supplier<T> work) {

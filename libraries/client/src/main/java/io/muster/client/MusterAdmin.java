@@ -524,7 +524,11 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
      * @return completes after the last piece; fails if the reply was interrupted
      */
     public CompletionStage<@Nullable Void> readHistory(ReadHistoryRequest request, Consumer<ReadHistoryReply> out) {
-        return calls.stream((stub, pieces) -> stub.readHistory(request, pieces), out);
+        String advice = "It may still be searching a long history"
+                + (request.getStrict() ? ", or be unable to reach a majority of the voters" : "")
+                + ". Narrow the search with --since, or try a longer --timeout.";
+        return calls.stream(
+                call -> call.advisingOnTimeout(advice), (stub, pieces) -> stub.readHistory(request, pieces), out);
     }
 
     /**

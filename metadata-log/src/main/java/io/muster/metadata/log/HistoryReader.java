@@ -17,4 +17,9 @@ public interface HistoryReader {
      * @return false to stop reading
      */
     boolean next(Applied applied);
+
+    /** If false, the batches of owners' saves arrive without their records, which is much faster, and the images have stale checkpoints. */
+    default boolean needsSaves() {
+        return true;
+    }
 }

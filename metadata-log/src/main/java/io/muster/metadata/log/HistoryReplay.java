@@ -1,5 +1,6 @@
 package io.muster.metadata.log;
 
+import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.LogEntry;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
@@ -36,9 +37,20 @@ public final class HistoryReplay implements LogListener {
     public boolean next(long term, LogEntry entry) {
         begin(replica.image());
         if (!ended) {
-            replica.apply(term, entry);
+            replica.apply(term, reader.needsSaves() ? entry : withoutSaves(entry));
         }
         return !ended;
+    }
+
+    /** The batches remain, because later ones are valid only at their offsets. No other record depends on a checkpoint. */
+    private static LogEntry withoutSaves(LogEntry entry) {
+        LogEntry.Builder rest = entry.toBuilder();
+        for (int i = 0; i < entry.getBatchesCount(); i++) {
+            if (entry.getBatches(i).getCause().getKind() == CauseKind.CHECKPOINT) {
+                rest.setBatches(i, entry.getBatches(i).toBuilder().clearRecords());
+            }
+        }
+        return rest.build();
     }
 
     /** Called after the last entry. */

@@ -5,6 +5,7 @@ import io.muster.cli.command.PartitionName;
 import io.muster.cli.command.StreamCommand;
 import io.muster.cli.input.SinceConverter;
 import io.muster.cli.output.Json;
+import io.muster.cli.output.Times;
 import io.muster.client.MusterAdmin;
 import io.muster.log.v1.CauseKind;
 import io.muster.rpc.v1.ReadHistoryReply;
@@ -105,6 +106,7 @@ public final class HistoryCommand extends StreamCommand<ReadHistoryReply> {
     private boolean follow;
 
     private long firstOffset;
+    private long firstTimestampMs;
     private boolean headed;
 
     @Override
@@ -128,6 +130,7 @@ public final class HistoryCommand extends StreamCommand<ReadHistoryReply> {
             return;
         }
         firstOffset = piece.getFirstOffset();
+        firstTimestampMs = piece.getFirstTimestampMs();
         if (!headed && piece.getChangesCount() > 0) {
             HistoryPrinter.heading(out);
             headed = true;
@@ -143,8 +146,10 @@ public final class HistoryCommand extends StreamCommand<ReadHistoryReply> {
     /** Says how many changes were shown and how far back the log reaches. */
     @Override
     protected String summary(long shown) {
-        String reach =
-                firstOffset == 0 ? "the log is complete, from offset 0" : "the log is kept from offset " + firstOffset;
+        String reach = firstOffset == 0
+                ? "the log is complete, from offset 0"
+                : "the log is kept from offset " + firstOffset
+                        + (firstTimestampMs == 0 ? "" : " (" + Times.toTheSecond(firstTimestampMs) + ")");
         if (shown == 0) {
             return "No change matches; " + reach + ".";
         }

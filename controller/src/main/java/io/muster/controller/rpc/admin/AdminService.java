@@ -118,16 +118,21 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
 
     /** For a node without TLS. */
     public AdminService(ControllerRuntime controller, LongSupplier nanoClock, OtherNodes others) {
-        this(controller, nanoClock, others, subject -> false);
+        this(controller, nanoClock, others, new StatusSummary(controller, nanoClock), subject -> false);
     }
 
     /**
      * @param nanoClock the clock that the controller was given
      * @param others queries other nodes
+     * @param summary has the changes that the history on disk may have lost
      * @param isSharedSerial tests for the serial number of the shared certificate that this node uses
      */
     public AdminService(
-            ControllerRuntime controller, LongSupplier nanoClock, OtherNodes others, Predicate<String> isSharedSerial) {
+            ControllerRuntime controller,
+            LongSupplier nanoClock,
+            OtherNodes others,
+            StatusSummary summary,
+            Predicate<String> isSharedSerial) {
         this.isSharedSerial = isSharedSerial;
         Replies replies = new Replies(controller);
         this.controller = controller;
@@ -135,7 +140,7 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
         this.reads = new AdminReads(controller, nanoClock, replies);
         this.brokers = new BrokerQueries(controller, reads);
         this.resources = new ResourceQueries(controller, reads);
-        this.history = new HistoryQueries(controller, reads, replies);
+        this.history = new HistoryQueries(controller, reads, replies, summary);
         this.cluster = new ClusterQueries(controller, reads, others, nanoClock);
         this.leaseReach = new LeaseReach(controller, others);
         this.voters = new VoterChangeHandler(controller, others, leaseReach, changes, replies);

@@ -25,9 +25,11 @@ final class HistoryQueries {
     private final ControllerRuntime controller;
     private final AdminReads reads;
     private final Replies replies;
+    private final StatusSummary summary;
     private final HistoryHandler history;
 
-    HistoryQueries(ControllerRuntime controller, AdminReads reads, Replies replies) {
+    HistoryQueries(ControllerRuntime controller, AdminReads reads, Replies replies, StatusSummary summary) {
+        this.summary = summary;
         this.controller = controller;
         this.reads = reads;
         this.replies = replies;
@@ -61,7 +63,11 @@ final class HistoryQueries {
     }
 
     void readHistory(ReadHistoryRequest request, StreamObserver<ReadHistoryReply> reply) {
-        reading(request.getStrict(), reply, request, image -> history.send(request, image, reply));
+        reading(
+                request.getStrict(),
+                reply,
+                request,
+                image -> history.send(request, image, summary.recentHistory(request, image), reply));
     }
 
     void replayHistory(ReplayHistoryRequest request, StreamObserver<ReplayHistoryReply> reply) {

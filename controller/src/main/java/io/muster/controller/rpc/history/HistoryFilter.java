@@ -57,6 +57,10 @@ final class HistoryFilter {
                         || wanted.getResource().equals(state.resource().name()));
     }
 
+    boolean acceptsSaves() {
+        return wanted.getKindsList().contains(CauseKind.CHECKPOINT);
+    }
+
     /** Whether its offset, its time and its cause are asked for. */
     boolean accepts(HistoryChange change) {
         CauseKind kind = change.getCause().getKind();

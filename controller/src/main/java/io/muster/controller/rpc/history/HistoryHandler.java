@@ -12,6 +12,7 @@ import io.muster.error.MusterException;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.resource.Resource;
 import io.muster.metadata.log.HistoryReader;
+import io.muster.metadata.log.HistoryStart;
 import io.muster.metadata.log.MetadataLog;
 import io.muster.rpc.v1.DescribePartitionReply;
 import io.muster.rpc.v1.ReadHistoryReply;
@@ -70,16 +71,32 @@ public final class HistoryHandler {
         }
     }
 
-    /** Reads and sends; on the desk's thread. The call is completed, unless this throws. */
-    public void send(ReadHistoryRequest request, MetadataImage image, StreamObserver<ReadHistoryReply> reply) {
+    /**
+     * Reads and sends; on the desk's thread. The call is completed, unless this throws.
+     *
+     * @param recent the answer of {@link RecentChanges} to this request
+     */
+    public void send(
+            ReadHistoryRequest request,
+            MetadataImage image,
+            ReadHistoryReply recent,
+            StreamObserver<ReadHistoryReply> reply) {
         Pace pace = new Pace(reply, thread::hasMore);
-        HistoryRange range = HistoryRange.of(log.historyStarts(), request.getFromOffset(), request.getSinceMs());
+        List<HistoryStart> starts = log.historyStarts();
+        HistoryRange range = HistoryRange.of(starts, request.getFromOffset(), request.getSinceMs());
+        ReadHistoryReply purged = before(starts.get(0), request, recent);
+        ReadHistoryReply header =
+                purged.toBuilder().clearChanges().setOffset(image.nextOffset()).build();
         var offsets = (request.getLimit() == 0 ? List.of(range.fromOffset()) : range.searchOffsets()).iterator();
         BooleanSupplier isCancelled = () -> Replies.isCancelled(reply);
         HistoryListing listing;
         do { // with a limit, a listing sends nothing before it is finished
-            listing = new HistoryListing(request, range.firstOffset(), image.nextOffset(), isCancelled, pace::send);
-            replay(offsets.next(), listing);
+            listing = new HistoryListing(request, header, isCancelled, pace::send);
+            long fromOffset = offsets.next();
+            if (fromOffset == range.firstOffset()) {
+                purged.getChangesList().forEach(listing::hold);
+            }
+            replay(fromOffset, listing);
         } while (listing.matches() < request.getLimit() && offsets.hasNext() && !isCancelled.getAsBoolean());
         if (listing.matches() == 0) {
             refuseUnknown(request, image, range.firstOffset());
@@ -88,13 +105,35 @@ public final class HistoryHandler {
         pace.complete();
     }
 
+    /**
+     * Where the history begins, and its changes before {@code onDisk}. Saves of checkpoints can fill the disk's history within an hour, but
+     * displace nothing from memory. Memory has neither the saves nor the effects on a given broker or resource.
+     */
+    private static ReadHistoryReply before(HistoryStart onDisk, ReadHistoryRequest request, ReadHistoryReply recent) {
+        boolean needsDisk =
+                request.hasBroker() || !request.getResource().isEmpty() || new HistoryFilter(request).acceptsSaves();
+        if (needsDisk || recent.getFirstOffset() >= onDisk.offset()) {
+            return ReadHistoryReply.newBuilder()
+                    .setFirstOffset(onDisk.offset())
+                    .setFirstTimestampMs(onDisk.timestampMs())
+                    .build();
+        }
+        return recent.toBuilder()
+                .clearChanges()
+                .addAllChanges(recent.getChangesList().stream()
+                        .filter(change -> change.getOffset() < onDisk.offset())
+                        .toList())
+                .build();
+    }
+
     /** The last changes of a partition, added to {@code described}; on the desk's thread. */
     public void addChanges(ReadHistoryRequest request, MetadataImage image, DescribePartitionReply.Builder described) {
         long fromOffset = HistoryRange.of(log.historyStarts(), 0, 0).fromNewest(DESCRIBED_SNAPSHOTS);
-        HistoryListing listing = new HistoryListing(request, fromOffset, image.nextOffset(), () -> false, piece -> {
-            described.addAllChanges(piece.getChangesList());
-            return true;
-        });
+        HistoryListing listing =
+                new HistoryListing(request, ReadHistoryReply.getDefaultInstance(), () -> false, piece -> {
+                    described.addAllChanges(piece.getChangesList());
+                    return true;
+                });
         replay(fromOffset, listing);
         listing.finish();
         described.setFirstOffset(fromOffset);

@@ -23,31 +23,27 @@ final class HistoryListing implements HistoryReader {
     private final HistoryFilter filter;
     private final int limit;
     private final Predicate<ReadHistoryReply> out;
-    private final long endOffset;
+    private final ReadHistoryReply header;
     private final Deque<HistoryChange> held = new ArrayDeque<>();
     private long heldBytes;
-    private final long firstOffset;
     private final BooleanSupplier isCancelled;
     private long matches;
     private boolean wanted = true;
     private boolean sentAny;
 
     /**
-     * @param firstOffset the offset to report as the beginning of the history
-     * @param endOffset the next offset of the image that is asked
+     * @param header the fields that all pieces share
      * @param out takes a piece; false if nobody wants more
      */
     HistoryListing(
             ReadHistoryRequest request,
-            long firstOffset,
-            long endOffset,
+            ReadHistoryReply header,
             BooleanSupplier isCancelled,
             Predicate<ReadHistoryReply> out) {
-        this.firstOffset = firstOffset;
         this.isCancelled = isCancelled;
         this.filter = new HistoryFilter(request);
         this.limit = request.getLimit();
-        this.endOffset = endOffset;
+        this.header = header;
         this.out = out;
     }
 
@@ -60,7 +56,13 @@ final class HistoryListing implements HistoryReader {
         return wanted && !isCancelled.getAsBoolean();
     }
 
-    private void hold(HistoryChange change) {
+    @Override
+    public boolean needsSaves() {
+        return filter.acceptsSaves();
+    }
+
+    /** Adds a change that matches. They must come in order. */
+    void hold(HistoryChange change) {
         matches++;
         held.add(change);
         heldBytes += change.getSerializedSize();
@@ -94,8 +96,7 @@ final class HistoryListing implements HistoryReader {
     }
 
     private void send() {
-        ReadHistoryReply.Builder piece =
-                ReadHistoryReply.newBuilder().setFirstOffset(firstOffset).setOffset(endOffset);
+        ReadHistoryReply.Builder piece = header.toBuilder();
         long bytes = 0;
         while (!isFull(piece.getChangesCount(), bytes) && !held.isEmpty()) {
             HistoryChange next = take();

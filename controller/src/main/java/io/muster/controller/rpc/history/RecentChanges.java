@@ -83,6 +83,10 @@ public final class RecentChanges {
     public ReadHistoryReply read(ReadHistoryRequest request, long nextOffset) {
         return ReadHistoryReply.newBuilder()
                 .setFirstOffset(all.isEmpty() ? nextOffset : all.getFirst().getOffset())
+                .setFirstTimestampMs(
+                        all.isEmpty() || all.getFirst().getOffset() == 0
+                                ? 0
+                                : all.getFirst().getTimestampMs())
                 .setOffset(all.isEmpty() ? nextOffset : all.getLast().getOffset() + 1)
                 .addAllChanges(
                         all.stream().filter(new HistoryFilter(request)::accepts).toList())

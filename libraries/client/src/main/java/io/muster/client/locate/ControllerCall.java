@@ -44,6 +44,8 @@ public final class ControllerCall {
     private final Duration timeout;
     private final long deadlineNanos;
     private final ControllerSearch search;
+    private String timeoutAdvice =
+            "It may be unable to reach a majority of the voters. Check its log, or try a longer --timeout.";
     private int pauses;
     /** The request may have been applied, and its outcome is unknown. */
     private boolean inDoubt;
@@ -72,6 +74,12 @@ public final class ControllerCall {
     /** Keeps trying until the deadline even if no node accepts a connection. Returns this call. */
     public ControllerCall waitingForNodes() {
         search.answered();
+        return this;
+    }
+
+    /** Replaces the explanation of a timeout, for a request that is slow for its own reason. Returns this call. */
+    public ControllerCall advisingOnTimeout(String advice) {
+        timeoutAdvice = advice;
         return this;
     }
 
@@ -237,9 +245,8 @@ public final class ControllerCall {
             cluster.controller = null;
             throw new MusterException(
                     ErrorCode.TIMED_OUT,
-                    "The controller at " + target + " did not respond within " + Lengths.words(timeout)
-                            + ". It may be unable to reach a majority of the voters. Check its log, or try a longer "
-                            + "--timeout.",
+                    "The controller at " + target + " did not respond within " + Lengths.words(timeout) + ". "
+                            + timeoutAdvice,
                     e);
         } else if (e.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
             throw new MusterException(

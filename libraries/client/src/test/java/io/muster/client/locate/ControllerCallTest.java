@@ -17,6 +17,7 @@ import io.muster.config.ports.FreePorts;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.net.HostPort;
+import io.muster.rpc.v1.AdminServiceGrpc;
 import io.muster.rpc.v1.ChangeOptions;
 import io.muster.rpc.v1.DescribeNodeReply;
 import io.muster.rpc.v1.DescribeNodeRequest;
@@ -24,6 +25,8 @@ import io.muster.rpc.v1.DumpNodeRequest;
 import io.muster.rpc.v1.Finding;
 import io.muster.rpc.v1.InspectionServiceGrpc;
 import io.muster.rpc.v1.NodeServiceGrpc;
+import io.muster.rpc.v1.ReadHistoryReply;
+import io.muster.rpc.v1.ReadHistoryRequest;
 import io.muster.rpc.v1.StatusReport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -39,6 +42,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ControllerCallTest {
@@ -140,6 +144,23 @@ class ControllerCallTest {
     }
 
     @Test
+    void aSlowSearchOfTheHistoryIsNotBlamedOnTheVoters() throws Exception {
+        Server node = serve(new OnlyController(), new AdminServiceGrpc.AdminServiceImplBase() {
+            @Override
+            public void readHistory(ReadHistoryRequest request, StreamObserver<ReadHistoryReply> reply) {}
+        });
+        try (MusterAdmin admin = MusterAdmin.connect("127.0.0.1:" + node.getPort(), Duration.ofSeconds(2))) {
+            assertThat(admin.readHistory(ReadHistoryRequest.getDefaultInstance(), piece -> {}))
+                    .failsWithin(Duration.ofSeconds(30))
+                    .withThrowableThat()
+                    .withMessageContaining("--since")
+                    .withMessageNotContaining("voters");
+        } finally {
+            node.shutdownNow().awaitTermination();
+        }
+    }
+
+    @Test
     void aControllerThatAcceptsTheConnectionNeedsNoPortForward() throws Exception {
         try (ServerSocket closing = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             CompletableFuture<Void> unused =
@@ -213,9 +234,10 @@ class ControllerCallTest {
         }
     }
 
-    private static Server serve(BindableService service) throws IOException {
+    private static Server serve(BindableService... services) throws IOException {
         return NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-                .addService(service)
+                .addServices(
+                        Stream.of(services).map(BindableService::bindService).toList())
                 .build()
                 .start();
     }
