@@ -68,7 +68,8 @@ public final class Workloads {
      * {@linkplain Ownership#saveCheckpoint checkpoint}, so the job must not save one itself. A new owner first runs the job when the pause
      * since that time is over, or immediately if there is none.
      *
-     * <p>A crash may repeat a run. The brokers' wall clocks decide; a stored time in the future delays the run by one pause at most.
+     * <p>A crash or a failover may repeat a run. An expired lease does not, if the same broker leads again at the same epoch.
+     * The brokers' wall clocks decide; a stored time in the future delays the run by one pause at most.
      * An upgraded cluster may need {@code muster features finalize} first. Until then nothing is stored, and a warning is logged.
      *
      * @param pause the time from the end of one run to the start of the next

@@ -157,6 +157,41 @@ class PeriodicWorkloadTest {
         assertThat(next.checkpoint()).isPresent();
     }
 
+    /** Runs an hourly job whose lease expires meanwhile, and then leads {@code next}. */
+    private void leadAfterALapse(FakeOwnership next) throws Exception {
+        Workload workload = hourly(owner -> {
+            runs.add((int) owner.epoch());
+            ownership.end();
+        });
+        workload.lead(ownership);
+        scheduler.submit(() -> {}).get();
+        workload.release(ownership, Duration.ZERO);
+        assertThat(ownership.checkpoint()).isEmpty();
+
+        workload.lead(next);
+        scheduler.submit(() -> {}).get();
+    }
+
+    @Test
+    void aRunThatEndsAfterItsLeaseIsSavedWhenTheSameEpochResumes() throws Exception {
+        Instant before = Instant.now();
+        FakeOwnership resumed = FakeOwnership.of("report", 0, 7).withCheckpoint("2020-01-01T00:00:00Z".getBytes(UTF_8));
+
+        leadAfterALapse(resumed);
+
+        assertThat(runs).containsExactly(7);
+        assertThat(minutesToNextRun()).isEqualTo(60);
+        assertThat(Instant.parse(new String(resumed.checkpoint().orElseThrow(), UTF_8)))
+                .isAfterOrEqualTo(before);
+    }
+
+    @Test
+    void anUnsavedRunDoesNotOverrideACheckpointThatWasClearedBeforeALaterEpoch() throws Exception {
+        leadAfterALapse(FakeOwnership.of("report", 0, 8));
+
+        assertThat(runs).containsExactly(7, 8);
+    }
+
     @Test
     void neitherAFailedRunNorTheOtherFormSaves() throws Exception {
         hourly(owner -> {
