@@ -129,9 +129,9 @@ public interface Ownership {
     /**
      * Reports the partition's current load: 1 is a normal partition of its resource, 3 is three times as heavy. The default is 1.
      *
-     * <p>Frequent calls are cheap: the value is only stored. Muster averages it over {@code broker.load.interval.ms} and clamps it to the range
-     * from 0.25 to 64, so divide a raw rate by that of a normal partition. Balancing moves partitions when the brokers' totals differ by more
-     * than about a tenth. A report on an invalid ownership has no effect.
+     * <p>Frequent calls are cheap: a value counts for the time until the next report. Muster averages the load over {@code
+     * broker.load.interval.ms} and clamps it to the range from 0.25 to 64, so divide a raw rate by that of a normal partition. Balancing moves
+     * partitions when the brokers' totals differ by more than about a tenth. A report on an invalid ownership has no effect.
      *
      * @throws IllegalArgumentException if the load is negative or not a number
      */

@@ -58,7 +58,7 @@ final class LoadMeter {
     /** Takes a sample, and adds what is to be told. */
     void fill(Heartbeat.Builder heartbeat, int formatLevel, long nowNs) {
         for (OwnershipHandle ownership = added.poll(); ownership != null; ownership = added.poll()) {
-            averages.putIfAbsent(ownership, new LoadAverage(ownership.load(), intervalNs, nowNs));
+            averages.putIfAbsent(ownership, new LoadAverage(ownership.takeLoad(), intervalNs, nowNs));
         }
         Map<Integer, List<Partition>> changed = new TreeMap<>();
         Map<String, Double> heaviest = new TreeMap<>();
@@ -67,7 +67,7 @@ final class LoadMeter {
         for (Map.Entry<OwnershipHandle, LoadAverage> entry : averages.entrySet()) {
             Partition partition = entry.getKey().partition();
             LoadAverage average = entry.getValue();
-            average.sample(entry.getKey().load());
+            average.sample(entry.getKey().takeLoad());
             OptionalInt step =
                     room > 0 ? average.takeReport(Feature.FINE_LOADS.isIn(formatLevel), nowNs) : OptionalInt.empty();
             if (step.isPresent()) {

@@ -142,6 +142,24 @@ class AgentLoadTest {
         assertThat(told()).containsExactly("0=119", "0=100");
     }
 
+    @Test
+    void burstsCountForTheirDurationHoweverOftenTheyAreReported() {
+        finalizeLevel();
+        Ownership ownership = rig.core.ownerships().get(0);
+        for (int ms = 0; ms < 3 * INTERVAL_MS; ms += 500) {
+            ownership.reportLoad(2);
+            rig.pass(100);
+            for (int i = 0; i < 20; i++) {
+                ownership.reportLoad(7);
+            }
+            rig.pass(100);
+            ownership.reportLoad(1.0 / 3);
+            rig.pass(300);
+            rig.renew();
+        }
+        assertThat(told()).containsExactly("0=200");
+    }
+
     private void finalizeLevel() {
         rig.apply(rig.log.append(Record.newBuilder()
                 .setFormatLevel(FormatLevelRecord.newBuilder().setLevel(Feature.FINE_LOADS.level()))

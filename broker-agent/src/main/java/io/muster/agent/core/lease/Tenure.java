@@ -34,6 +34,11 @@ public final class Tenure {
         return lease;
     }
 
+    /** The time on the clock of its leases. */
+    public long nowNs() {
+        return clock.getAsLong();
+    }
+
     public boolean holds() {
         return lease.holds();
     }

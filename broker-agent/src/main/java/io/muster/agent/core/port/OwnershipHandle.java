@@ -57,7 +57,7 @@ public final class OwnershipHandle implements Ownership {
     private volatile boolean outlivesLease;
     private volatile @Nullable String givenUpFor;
     private volatile boolean isUnwanted;
-    private volatile double load = Double.NaN;
+    private final AtomicReference<@Nullable ReportedLoad> load = new AtomicReference<>();
     private volatile @Nullable ReadySetHandle readySet;
     private volatile @Nullable CheckpointHandle checkpoints;
     /** Null until an optional move asks for the partition. */
@@ -252,10 +252,11 @@ public final class OwnershipHandle implements Ownership {
             throw new IllegalArgumentException(
                     "the load of " + partition + " is " + newLoad + "; report 0 or more, where 1 is normal");
         }
-        boolean isFirst = Double.isNaN(load);
-        load = newLoad;
-        if (isFirst) {
+        long nowNs = tenure.nowNs();
+        if (load.get() == null && load.compareAndSet(null, new ReportedLoad(newLoad, nowNs))) {
             host.reportsLoad(this);
+        } else {
+            Objects.requireNonNull(load.get()).report(newLoad, nowNs);
         }
     }
 
@@ -264,9 +265,9 @@ public final class OwnershipHandle implements Ownership {
         host.jobEnded(this, failure);
     }
 
-    /** What the application has said last; not a number if nothing. */
-    public double load() {
-        return load;
+    /** The mean load since the last call, weighted by time. Only after {@link Host#reportsLoad}. */
+    public double takeLoad() {
+        return Objects.requireNonNull(load.get()).takeMean(tenure.nowNs());
     }
 
     /**
