@@ -93,7 +93,7 @@ public final class Rig implements AutoCloseable {
                 loopTasks::add,
                 () -> {},
                 () -> {},
-                this::decide);
+                new CurrentMaker());
         controller = new ControllerRuntime(
                 settings, CLUSTER, log, addresses.signs(), environment, events, (reason, cause) -> {
                     throw new AssertionError(reason, cause);
@@ -101,8 +101,16 @@ public final class Rig implements AutoCloseable {
         log.start(both());
     }
 
-    private <R> Decision<R> decide(Command<R> command, MetadataImage image, DecisionContext context) {
-        return maker.decide(command, image, context);
+    private final class CurrentMaker implements DecisionMaker {
+        @Override
+        public <R> Decision<R> decide(Command<R> command, MetadataImage image, DecisionContext context) {
+            return maker.decide(command, image, context);
+        }
+
+        @Override
+        public boolean delaysRests() {
+            return maker.delaysRests();
+        }
     }
 
     private LogListener both() {

@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DecisionLoop implements Submitter, DutyQueue {
     private static final SafeLogger LOG = SafeLogger.of(DecisionLoop.class);
+    private static final String DEPOSED = "this node lost the leadership of the quorum";
 
     private final LoopSettings settings;
     private final Appends appends;
@@ -201,10 +202,13 @@ public final class DecisionLoop implements Submitter, DutyQueue {
         LOG.info("This node is no longer the controller of epoch {}: {}", ended.speculation().epoch, why);
         leadership = null;
         ended.duties().end();
-        ended.speculation()
-                .abandon(null, AppendOutcome.UNKNOWN, "this node lost the leadership of the quorum")
-                .forEach(p -> fail(p, notController()));
-        queue.removeAll().forEach(p -> fail(p, notController()));
+        ended.speculation().abandon(null, AppendOutcome.UNKNOWN, DEPOSED).forEach(this::failAsDeposed);
+        queue.removeAll().forEach(this::failAsDeposed);
+    }
+
+    /** NOT_CONTROLLER means that nothing was decided, but the next controller continues a decision whose first piece is committed. */
+    private void failAsDeposed(PendingCommand<?> pending) {
+        fail(pending, pending.isRest ? pending.unknownOutcome("", DEPOSED) : notController());
     }
 
     /** A batch was applied on this voter, whoever decided it. */
@@ -325,6 +329,9 @@ public final class DecisionLoop implements Submitter, DutyQueue {
     }
 
     private boolean hasDueRest(Leadership l, long nowNs) {
+        if (maker.delaysRests()) {
+            return false;
+        }
         return queue.restsOnlyAddLoad()
                 ? l.pace().mayAddLoad(l.duties().brokers(), nowNs)
                 : queue.hasRest() && l.mayGoOn(queue.isNextRestUrgent(), nowNs);
@@ -415,8 +422,8 @@ public final class DecisionLoop implements Submitter, DutyQueue {
             MusterException internal = new MusterException(
                     ErrorCode.INTERNAL,
                     "The controller could not decide " + pending.command.name() + ": " + defect
-                            + ". Nothing changed. This is a defect of Muster; its log on the controller has the"
-                            + " details.",
+                            + (pending.isRest ? ". A part of the change was applied." : ". Nothing changed.")
+                            + " This is a defect of Muster; its log on the controller has the details.",
                     defect);
             s.afterAllSoFar(pending, () -> fail(pending, internal));
         } finally {

@@ -17,4 +17,9 @@ public interface DecisionMaker {
 
     /** As {@link Command#decide(MetadataImage, DecisionContext)} of {@code command}. */
     <R> Decision<R> decide(Command<R> command, MetadataImage image, DecisionContext context);
+
+    /** True while the later pieces of decisions must wait, as they may at any time for {@link PiecePace}. */
+    default boolean delaysRests() {
+        return false;
+    }
 }

@@ -1,6 +1,7 @@
 package io.muster.controller.loop;
 
 import io.muster.controller.decide.Command;
+import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import java.util.concurrent.CompletableFuture;
 
@@ -30,6 +31,17 @@ final class PendingCommand<R> {
     /** The same caller waits for the rest of what it asked for. */
     PendingCommand<R> withRest(Command<R> rest) {
         return new PendingCommand<>(rest, answer, submittedNs, isFencing, true);
+    }
+
+    /** @param requestId empty if it is not known */
+    MusterException unknownOutcome(String requestId, String why) {
+        return new MusterException(
+                ErrorCode.UNKNOWN_OUTCOME,
+                requestId.isEmpty()
+                        ? "The outcome of " + command.name() + " is unknown: " + why
+                                + ". Check the cluster before you retry."
+                        : "The outcome of " + command.name() + " with request id " + requestId + " is unknown: " + why
+                                + ". Retry with the same request id to get the result.");
     }
 
     void fail(MusterException error) {

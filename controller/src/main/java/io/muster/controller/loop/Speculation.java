@@ -1,6 +1,5 @@
 package io.muster.controller.loop;
 
-import io.muster.controller.decide.Command;
 import io.muster.controller.decide.Decision;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
@@ -204,15 +203,7 @@ final class Speculation {
     }
 
     private static MusterException unknown(InFlightBatch inFlight, String why) {
-        String requestId = inFlight.batch.getCause().getRequestId();
-        Command<?> command = inFlight.pending.command;
-        return new MusterException(
-                ErrorCode.UNKNOWN_OUTCOME,
-                requestId.isEmpty()
-                        ? "The outcome of " + command.name() + " is unknown: " + why
-                                + ". Check the cluster before you retry."
-                        : "The outcome of " + command.name() + " with request id " + requestId + " is unknown: " + why
-                                + ". Retry with the same request id to get the result.");
+        return inFlight.pending.unknownOutcome(inFlight.batch.getCause().getRequestId(), why);
     }
 
     /** What a broker or its application said may be in it, and it is printed for ever. */

@@ -24,6 +24,18 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class DecisionLoopTest {
+    private static final DecisionMaker DELAYS_RESTS = new DecisionMaker() {
+        @Override
+        public <R> Decision<R> decide(Command<R> command, MetadataImage image, DecisionContext context) {
+            return command.decide(image, context);
+        }
+
+        @Override
+        public boolean delaysRests() {
+            return true;
+        }
+    };
+
     private final Rig rig = new Rig();
 
     @Test
@@ -270,6 +282,58 @@ class DecisionLoopTest {
         assertThat(underWay.handle((v, e) -> e.getMessage()).join()).contains("req-7");
         assertThat(Rig.codeOf(waiting)).isEqualTo(ErrorCode.NOT_CONTROLLER);
         assertThat(Rig.codeOf(rig.submit(new Note("c")))).isEqualTo(ErrorCode.NOT_CONTROLLER);
+    }
+
+    /** Submits a decision, and commits its first piece. The second is not decided until the loop runs again. */
+    private CompletableFuture<Long> commitFirstPiece(Command<Long> rest) {
+        rig.maker = DELAYS_RESTS;
+        CompletableFuture<Long> answer = rig.submit(
+                command("pieces", image -> new Note("first").decide(image, 1000).withRest(true, rest)));
+        rig.settle();
+        assertThat(rig.log.image().answerTo("first")).isPresent();
+        assertThat(answer).isNotDone();
+        rig.maker = DecisionMaker.HONEST;
+        return answer;
+    }
+
+    @Test
+    void theOutcomeIsUnknownIfTheControllerIsDeposedBetweenTwoPieces() {
+        rig.lead();
+        CompletableFuture<Long> answer = commitFirstPiece(new Note("second"));
+
+        rig.quorum.depose(1, "test");
+        rig.settle();
+
+        assertThat(rig.log.image().answerTo("second")).isEmpty();
+        assertThat(Rig.codeOf(answer)).isEqualTo(ErrorCode.UNKNOWN_OUTCOME);
+    }
+
+    @Test
+    void theOutcomeIsUnknownIfTheLastPieceWaitsBehindAnotherDecisionOfADeposedController() {
+        rig.lead();
+        CompletableFuture<Long> answer = commitFirstPiece(refusing());
+        rig.maker = DELAYS_RESTS;
+        var unused = rig.submit(new Note("other"));
+        rig.loop();
+        rig.maker = DecisionMaker.HONEST;
+        rig.loop();
+
+        rig.quorum.depose(1, "test");
+        rig.settle();
+
+        assertThat(Rig.codeOf(answer)).isEqualTo(ErrorCode.UNKNOWN_OUTCOME);
+    }
+
+    @Test
+    void aDefectInALaterPieceDoesNotClaimThatNothingChanged() {
+        rig.lead();
+        CompletableFuture<Long> answer = commitFirstPiece(command("rest", image -> {
+            throw new IllegalStateException("a defect");
+        }));
+
+        rig.settle();
+
+        assertThat(answer.handle((v, e) -> e.getMessage()).join()).contains("A part of the change was applied");
     }
 
     @Test
