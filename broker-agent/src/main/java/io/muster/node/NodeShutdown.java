@@ -37,6 +37,7 @@ final class NodeShutdown {
     private final CountDownLatch ended = new CountDownLatch(1);
     private final Object handOverLock = new Object();
     private boolean hasHandedOver;
+    private volatile long handOverBeganNs;
     private volatile @Nullable NodeExit exit;
 
     /**
@@ -134,9 +135,15 @@ final class NodeShutdown {
         synchronized (handOverLock) {
             if (!hasHandedOver) {
                 hasHandedOver = true;
+                handOverBeganNs = System.nanoTime();
                 firstHalf.run();
             }
         }
+    }
+
+    /** The time since the first {@link #handOver} began. */
+    Duration sinceHandOverBegan() {
+        return Duration.ofNanos(System.nanoTime() - handOverBeganNs);
     }
 
     /** True once a close or a failure has begun. */

@@ -48,13 +48,19 @@ record StopSequence(
 
     /** The second half. */
     void disconnect() {
-        closeWithTimeout(() -> {
+        try {
             if (voter != null) {
-                voter.awaitOwnBrokerFenced(config.nodeId());
-                voter.resign();
+                voter.awaitStoppingBrokers(shutdownTimeout().minus(shutdown.sinceHandOverBegan()));
             }
-            resources.closeAll();
-        });
+        } finally {
+            closeWithTimeout(() -> {
+                if (voter != null) {
+                    voter.awaitOwnBrokerFenced(config.nodeId());
+                    voter.resign();
+                }
+                resources.closeAll();
+            });
+        }
         LOG.info("Node {} has stopped", config.nodeId());
     }
 

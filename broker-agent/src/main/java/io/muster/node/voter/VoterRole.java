@@ -10,6 +10,7 @@ import io.muster.rpc.v1.ConnectionPath;
 import io.muster.rpc.v1.DescribeNodeReply;
 import io.muster.rpc.v1.DescribeNodeRequest;
 import io.muster.rpc.v1.TimelineSample;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -73,6 +74,12 @@ public interface VoterRole extends AutoCloseable {
 
     /** Tells the voters that this node is shutting down, so that no other node is stopped in reliance on it. Returns at once. */
     void announceExit();
+
+    /**
+     * After {@link #announceExit}, waits until the other stopping brokers have released their partitions, because their last checkpoints
+     * need the quorum. Does not wait if a majority of the voters keeps running, or if there is no quorum.
+     */
+    void awaitStoppingBrokers(Duration timeout);
 
     /**
      * If this voter is the controller, waits a moment until it has fenced the broker of its own node. Otherwise the next controller
