@@ -472,7 +472,10 @@ public final class SimQuorum implements QuorumDriver {
     }
 
     private void establish() {
-        if (quorum.process(quorum.leader()).isEmpty() || quorum.isEstablished()) {
+        // A starved process gets here late, and may have lost its majority since the election.
+        if (quorum.process(quorum.leader()).isEmpty()
+                || quorum.isEstablished()
+                || !reach.reachesMajority(quorum.leader())) {
             return;
         }
         quorum.commitKept();

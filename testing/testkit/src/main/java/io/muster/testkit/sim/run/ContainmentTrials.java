@@ -205,9 +205,9 @@ final class ContainmentTrials {
     /**
      * A broker without a lease, or a partition that could be led and has no valid ownership.
      *
-     * @param lostEarlier brokers that earlier faults may have brought into the flapping back-off; they cannot lead while it lasts
+     * @param lostEarlier brokers that earlier faults may have brought into the flapping back-off; they cannot lead while it keeps them fenced
      */
-    private Optional<String> unserved(Set<Integer> lostEarlier) {
+    Optional<String> unserved(Set<Integer> lostEarlier) {
         MetadataImage image = cluster.invariants().image();
         for (int id : cluster.liveBrokers()) {
             SimBroker broker = brokerOf(id);
@@ -220,7 +220,9 @@ final class ContainmentTrials {
             }
         }
         Set<Integer> candidates = new TreeSet<>(cluster.liveBrokers());
-        candidates.removeIf(id -> lostEarlier.contains(id) && lossesOf(id).isWaiting(image.clockMs()));
+        candidates.removeIf(id -> lostEarlier.contains(id)
+                && lossesOf(id).isWaiting(image.clockMs())
+                && image.broker(id).filter(Broker::isUnfenced).isEmpty());
         return cluster.invariants().notLed(candidates);
     }
 

@@ -26,14 +26,19 @@ import io.muster.rpc.v1.MovePartitionRequest;
 import io.muster.rpc.v1.PauseBalanceRequest;
 import io.muster.rpc.v1.SetBrokerFenceRequest;
 import io.muster.rpc.v1.StartOperationRequest;
+import io.muster.testkit.sim.nemesis.Nemesis;
 import io.muster.testkit.sim.node.SimCluster;
 import io.muster.testkit.sim.work.CallFaults;
+import io.muster.testkit.sim.world.CpuBudget;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /** What the simulator found once stays found: one test for each bug. */
 class SimulatorFindingsTest {
+    private static final long MS = 1_000_000;
     private static final long SETTLE_NS = 20_000_000_000L;
 
     @Test
@@ -110,6 +115,51 @@ class SimulatorFindingsTest {
         assertThat(raised).isCompleted();
         assertThat(cluster.invariants().image().partitionAt(slot).isMoving()).isFalse();
         assertThat(cluster.invariants().image().partitionAt(slot).readyCount()).isEqualTo(3);
+    }
+
+    /** A flapping broker is unfenced during its backoff if there is no other one. Its partitions are then no outage. */
+    @Test
+    void aBrokerThatWasUnfencedDuringItsBackoffCountsAsALeader() {
+        SimCluster cluster = ScenarioSimulationTest.form(1).cluster();
+        SplittableRandom random = new SplittableRandom(1);
+        ContainmentTrials trials = new ContainmentTrials(cluster, new Nemesis(cluster, Set.of(), 1, random), random);
+        List.of(5, 6, 7).forEach(cluster::kill);
+        for (int losses = 0; losses < 8; losses++) {
+            cluster.kill(4);
+            cluster.runFor(1000 * MS);
+            cluster.start(4);
+            cluster.runFor((losses < 7 ? 10_000 : 1000) * MS);
+        }
+        cluster.start(5);
+        cluster.runFor(3000 * MS);
+        MetadataImage image = cluster.invariants().image();
+        assertThat(image.broker(4).orElseThrow().losses().isWaiting(image.clockMs()))
+                .isTrue();
+        assertThat(image.work(4).leaders()).isPositive();
+        assertThat(image.broker(5).orElseThrow().isUnfenced()).isTrue();
+
+        assertThat(trials.unserved(Set.of(4))).isEmpty();
+    }
+
+    /** It would commit the old tail on a minority, and the next election would lose committed entries. */
+    @Test
+    void aStarvedWinnerDoesNotLeadAfterItHasLostItsMajority() {
+        SimCluster cluster = ScenarioSimulationTest.form(1).cluster();
+        int winner = cluster.quorum().leader() % 3 + 1;
+        CpuBudget cpu =
+                Objects.requireNonNull(cluster.node(winner).machine().process()).cpu();
+        cpu.starve(300 * MS);
+        cluster.runFor(1000 * MS);
+        cluster.quorum().elect(winner, 0);
+        cluster.runFor(10 * MS);
+        cluster.world().network().separate(List.of(winner), cluster.nodeIds());
+        cpu.heal();
+
+        for (int ms = 0; ms < 1000; ms++) {
+            cluster.runFor(MS);
+            assertThat(cluster.quorum().memory().process(winner).orElseThrow().leadingTerm())
+                    .isZero();
+        }
     }
 
     private static ChangeReply submit(SimCluster cluster, AdminCommand<ChangeReply> command, String requestId) {
