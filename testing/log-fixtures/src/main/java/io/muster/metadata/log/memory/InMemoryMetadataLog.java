@@ -50,7 +50,7 @@ public final class InMemoryMetadataLog implements MetadataLog {
     private final Deque<Promise> waiting = new ArrayDeque<>();
     private final List<CompletableFuture<Boolean>> resigning = new ArrayList<>();
     private boolean closed;
-    private boolean isBusy;
+    private @Nullable AppendOutcome rejection;
 
     InMemoryMetadataLog(InMemoryQuorum quorum, int voter, MetadataImage image, int applied, int replayEnd) {
         this.quorum = quorum;
@@ -75,8 +75,11 @@ public final class InMemoryMetadataLog implements MetadataLog {
         } catch (RuntimeException tooLarge) {
             return CompletableFuture.failedStage(tooLarge);
         }
-        if (closed || leadingTerm == 0 || isBusy) {
+        if (closed || leadingTerm == 0) {
             return CompletableFuture.completedStage(AppendOutcome.REFUSED);
+        }
+        if (rejection != null) {
+            return CompletableFuture.completedStage(rejection);
         }
         Promise promise = new Promise(new Slot(leadingTerm, LogCodec.decode(ByteBuffer.wrap(bytes))));
         waiting.add(promise);
@@ -181,7 +184,12 @@ public final class InMemoryMetadataLog implements MetadataLog {
 
     /** A busy log refuses appends although it leads. */
     public void setBusy(boolean busy) {
-        isBusy = busy;
+        rejection = busy ? AppendOutcome.REFUSED : null;
+    }
+
+    /** Like a {@linkplain #setBusy busy} log, but the outcome is unknown, as in Ratis during a leadership transfer that then fails. */
+    public void dropAppends() {
+        rejection = AppendOutcome.UNKNOWN;
     }
 
     /** Informs the callers that asked it to resign that nobody took over. */

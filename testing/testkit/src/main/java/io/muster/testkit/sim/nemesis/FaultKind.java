@@ -138,7 +138,11 @@ public enum FaultKind {
     /** The link between one broker and one voter fails. */
     BROKER_VOTER_CUT,
     /** The controller reaches the other voters, but no other node. */
-    CONTROLLER_CUT;
+    CONTROLLER_CUT,
+    /** The leader's log is busy now and then, and rejects an append, most often a later piece of a decision. */
+    BUSY_LOG,
+    /** Now and then, the next piece of a decision waits for up to five seconds while other decisions pass. */
+    DELAYED_PIECE;
 
     /** The name for people: "one way cut". */
     public String label() {

@@ -8,6 +8,7 @@ import io.muster.testkit.sim.work.CallFaults;
 import io.muster.testkit.sim.world.SimMachine;
 import io.muster.testkit.sim.world.SimProcess;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,13 +19,16 @@ import java.util.function.Consumer;
 /** Injects random faults, each for a while, until it is told to repair everything. Not thread-safe. */
 public final class Nemesis {
     private static final long MS = 1_000_000;
+    /** These last for a whole round, and strike at calls and decisions. */
+    private static final Set<FaultKind> CONTINUOUS =
+            EnumSet.of(FaultKind.CALLBACK_THROWS, FaultKind.BUSY_LOG, FaultKind.DELAYED_PIECE);
 
     private final SimCluster cluster;
     private final long everyMs;
     /** The enabled faults that it injects itself. */
     private final List<FaultKind> strikes;
 
-    private final boolean callsThrow;
+    private final Set<FaultKind> enabled;
     private final SplittableRandom random;
     private final Victims victims;
     private final FaultRound round;
@@ -44,10 +48,10 @@ public final class Nemesis {
     /** @param everyMs mean pause between faults */
     public Nemesis(SimCluster cluster, Set<FaultKind> enabled, long everyMs, SplittableRandom random) {
         this.strikes = enabled.stream()
-                .filter(kind -> kind != FaultKind.CALLBACK_THROWS)
+                .filter(kind -> !CONTINUOUS.contains(kind))
                 .sorted()
                 .toList();
-        this.callsThrow = enabled.contains(FaultKind.CALLBACK_THROWS);
+        this.enabled = Set.copyOf(enabled);
         this.cluster = cluster;
         this.everyMs = everyMs;
         this.random = random;
@@ -67,7 +71,9 @@ public final class Nemesis {
     }
 
     public void start() {
-        cluster.calls().throwing(callsThrow);
+        cluster.calls().throwing(enabled.contains(FaultKind.CALLBACK_THROWS));
+        cluster.decisionFaults().rejectAppends(enabled.contains(FaultKind.BUSY_LOG));
+        cluster.decisionFaults().delayPieces(enabled.contains(FaultKind.DELAYED_PIECE));
         round.next();
         generations.scheduleBackup();
         if (!strikes.isEmpty()) {
@@ -190,7 +196,7 @@ public final class Nemesis {
                 quorum.loseNextTail();
                 yield false; // the quorum counts it when it happens
             }
-            case CALLBACK_THROWS -> false;
+            case CALLBACK_THROWS, BUSY_LOG, DELAYED_PIECE -> false;
         };
     }
 
@@ -206,6 +212,8 @@ public final class Nemesis {
         all.merge(FaultKind.SNAPSHOT_INSTALL, cluster.quorum().snapshotInstalls(), Long::sum);
         all.merge(FaultKind.CALLBACK_THROWS, cluster.calls().thrown(), Long::sum);
         all.merge(FaultKind.CALLBACK_HANGS, cluster.calls().hung(), Long::sum);
+        all.merge(FaultKind.BUSY_LOG, cluster.decisionFaults().rejections(), Long::sum);
+        all.merge(FaultKind.DELAYED_PIECE, cluster.decisionFaults().delays(), Long::sum);
         all.values().removeIf(n -> n == 0);
         return all;
     }
@@ -213,6 +221,8 @@ public final class Nemesis {
     /** Ends all faults: repairs every link, process and node. If the quorum is being restored, time passes until that is done. */
     public void heal() {
         round.next();
+        cluster.decisionFaults().rejectAppends(false);
+        cluster.decisionFaults().delayPieces(false);
         while (cluster.isQuorumLost() || cluster.isReformatted()) {
             cluster.runFor(100 * MS);
         }

@@ -86,8 +86,10 @@ public final class SimCluster {
         this.world = new SimWorld(random.split(), lines);
         SimFeatures features = new SimFeatures(enabled);
         this.nodes = new SimNodes(shape.voters());
-        this.shared =
-                new Shared(world, checks, bugs, settings, features, new SimDecisions(bugs.maker(), features, nodes));
+        SimCheckpoints checkpoints = new SimCheckpoints(checks.invariants(), features);
+        DecisionFaults faults = new DecisionFaults(world, new SplittableRandom(shape.seed() * 31 + 11));
+        SimDecisions decisions = new SimDecisions(bugs.maker(), features, nodes, faults, checkpoints);
+        this.shared = new Shared(world, checks, bugs, settings, features, decisions);
         this.work = new SimWork(
                 application,
                 new SimStore(world, checks.invariants(), bugs),
@@ -95,7 +97,7 @@ public final class SimCluster {
                 new SlowCalls(shape.seed(), settings.common(), features),
                 new ReportedLoads(features),
                 new SimData(world, checks.invariants(), features),
-                new SimCheckpoints(checks.invariants(), features),
+                checkpoints,
                 checks.invariants(),
                 bugs);
         Consumer<Applied> observer = applied -> {
@@ -441,6 +443,10 @@ public final class SimCluster {
         data().reformatted();
         nodes.changeLog();
         startVoters(MetadataImage.EMPTY);
+    }
+
+    public DecisionFaults decisionFaults() {
+        return shared.decisions().faults();
     }
 
     public SimCheckpoints checkpoints() {

@@ -3,12 +3,15 @@ package io.muster.testkit.sim.node;
 import io.muster.controller.decide.Command;
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
+import io.muster.controller.decide.checkpoint.SaveCheckpoints;
 import io.muster.controller.decide.request.AdminChange;
 import io.muster.controller.loop.DecisionMaker;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.log.memory.InMemoryMetadataLog;
 import io.muster.testkit.invariant.Invariants;
 import io.muster.testkit.sim.work.Circumstances;
+import io.muster.testkit.sim.work.SimCheckpoints;
 import io.muster.testkit.sim.work.SimFeature;
 import io.muster.testkit.sim.work.SimFeatures;
 import java.util.HashMap;
@@ -29,24 +32,41 @@ final class SimDecisions {
     private final DecisionMaker maker;
     private final SimFeatures features;
     private final SimNodes nodes;
+    private final DecisionFaults faults;
+    private final SimCheckpoints checkpoints;
     private final Map<Position, Circumstances> uncommitted = new HashMap<>();
     /** For decisions during a fencing hold, the brokers whose heartbeats or renewals were not arriving promptly. */
     private final Map<Position, Set<Integer>> unsteady = new HashMap<>();
 
     private final Map<Position, @Nullable AllocationChecks> allocations = new HashMap<>();
 
-    SimDecisions(DecisionMaker maker, SimFeatures features, SimNodes nodes) {
+    SimDecisions(
+            DecisionMaker maker,
+            SimFeatures features,
+            SimNodes nodes,
+            DecisionFaults faults,
+            SimCheckpoints checkpoints) {
         this.maker = maker;
         this.features = features;
         this.nodes = nodes;
+        this.faults = faults;
+        this.checkpoints = checkpoints;
     }
 
-    DecisionMaker of(SimVoter voter) {
+    DecisionFaults faults() {
+        return faults;
+    }
+
+    DecisionMaker of(SimVoter voter, InMemoryMetadataLog log) {
         return new DecisionMaker() {
             @Override
             public <R> Decision<R> decide(Command<R> command, MetadataImage image, DecisionContext context) {
+                if (command instanceof SaveCheckpoints saves) {
+                    checkpoints.deciding(saves, image, context.quota());
+                }
                 Decision<R> decision = maker.decide(command, image, context);
                 if (!decision.isEmpty()) {
+                    faults.decided(command, decision, log);
                     features.useIf(decision.rest() != null, SimFeature.DECISIONS_IN_PIECES);
                     Position position = new Position(voter.unit().epoch(), image.nextOffset());
                     if (context.hold().isActive()) {
@@ -62,6 +82,11 @@ final class SimDecisions {
                                     voter.silentBrokers()));
                 }
                 return decision;
+            }
+
+            @Override
+            public boolean delaysRests() {
+                return faults.isDelaying();
             }
         };
     }

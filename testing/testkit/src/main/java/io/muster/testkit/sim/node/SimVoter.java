@@ -107,7 +107,7 @@ public final class SimVoter implements LogListener {
                         this::inLoop,
                         this::wakeLoop,
                         this::wakeLiveness,
-                        shared.decisions().of(this)),
+                        shared.decisions().of(this, log)),
                 ControllerEvents.NONE,
                 (reason, cause) -> {
                     throw new InvariantBroken(2, "voter " + id() + " ends itself, " + reason);

@@ -92,7 +92,8 @@ record Mix(
                 0.55,
                 random);
         features.removeAll(INCIDENTAL);
-        Set<FaultKind> faults = subset(EnumSet.allOf(FaultKind.class), random.nextDouble(0.1, 0.9), random);
+        EnumSet<FaultKind> ofDecisions = EnumSet.of(FaultKind.BUSY_LOG, FaultKind.DELAYED_PIECE);
+        Set<FaultKind> faults = subset(EnumSet.complementOf(ofDecisions), random.nextDouble(0.1, 0.9), random);
         faults.addAll(required);
         Set<OperatorCommand> commands = subset(EnumSet.allOf(OperatorCommand.class), random.nextDouble(0.2, 1), random);
         if (features.contains(SimFeature.AUTOMATIC_IDS)) {
@@ -134,6 +135,7 @@ record Mix(
         if (random.nextBoolean()) {
             features.add(SimFeature.REPORTED_LOADS);
         }
+        faults.addAll(subset(ofDecisions, 0.4, random));
         return of(features, faults, commands).endingWith(incidents);
     }
 

@@ -5,6 +5,8 @@ import io.muster.agent.NotOwnerException;
 import io.muster.agent.Ownership;
 import io.muster.agent.Partition;
 import io.muster.agent.core.port.ReleaseOutcome;
+import io.muster.controller.decide.MetadataQuota;
+import io.muster.controller.decide.checkpoint.SaveCheckpoints;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.log.v1.CheckpointsRecord;
@@ -13,6 +15,8 @@ import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.resource.Resource;
+import io.muster.metadata.record.Feature;
+import io.muster.rpc.v1.CheckpointSave;
 import io.muster.testkit.invariant.Invariants;
 import io.muster.testkit.sim.world.SimProcess;
 import java.nio.ByteBuffer;
@@ -72,6 +76,8 @@ public final class SimCheckpoints {
     private final List<Save> saves = new ArrayList<>();
     private final Map<Partition, History> histories = new HashMap<>();
     private final Map<Ownership, Save> lastSaves = new HashMap<>();
+    /** The number of the newest save that a controller had a documented reason to reject. */
+    private final Map<Ownership, Integer> rejectable = new HashMap<>();
     /** Earlier saves belong to a lost log. */
     private int firstOfGeneration;
 
@@ -134,10 +140,38 @@ public final class SimCheckpoints {
         isSaving = false;
     }
 
+    /** A controller may reject a save below format level 8, and a first or larger value if its quota is full. */
+    public void deciding(SaveCheckpoints command, MetadataImage image, MetadataQuota quota) {
+        if (!isEnabled()) {
+            return;
+        }
+        for (SaveCheckpoints.Report report : command.reports()) {
+            for (CheckpointSave row : report.saves()) {
+                int storedBytes = image.partition(row.getResourceId(), row.getPartition())
+                        .flatMap(state -> image.checkpoints().at(state.slot()))
+                        .map(stored -> stored.value().size())
+                        .orElse(0);
+                // The simulated quota is either unlimited or exhausted.
+                boolean lacksSpace =
+                        image.sizeBytes() >= quota.bytes() && row.getValue().size() > storedBytes;
+                if (lacksSpace || !Feature.CHECKPOINTS.isIn(image.formatLevel())) {
+                    Save save = saves.get(numberOf(row.getValue()));
+                    rejectable.merge(save.owner, save.number, Math::max);
+                }
+            }
+        }
+    }
+
     private void ended(Save save, @Nullable Throwable error) {
         Throwable cause = error instanceof CompletionException ? error.getCause() : error;
         if (cause instanceof MusterException failure) {
             save.outcome = failure.code() == ErrorCode.UNKNOWN_OUTCOME ? Outcome.UNKNOWN : Outcome.REJECTED;
+            // A save that was replaced before it was sent shares the result of the later one.
+            boolean isDocumented = failure.code() == ErrorCode.FAILED_PRECONDITION
+                    && rejectable.getOrDefault(save.owner, NONE) >= save.number;
+            require(
+                    save.outcome == Outcome.UNKNOWN || isDocumented,
+                    () -> "no documented reason to reject " + save + ": " + failure.getMessage());
         } else {
             save.outcome = cause instanceof NotOwnerException ? Outcome.NOT_STORED : Outcome.STORED;
         }

@@ -8,7 +8,9 @@ import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.balance.Balance;
 import io.muster.controller.decide.checkpoint.SaveCheckpoints;
 import io.muster.controller.decide.handover.ElectLeader;
+import io.muster.controller.decide.handover.ExpiredLease;
 import io.muster.controller.decide.handover.GrantLeaderless;
+import io.muster.controller.decide.handover.LeaseOver;
 import io.muster.controller.decide.handover.ReportReady;
 import io.muster.controller.decide.membership.FenceBroker;
 import io.muster.controller.decide.operation.AdvanceOperations;
@@ -31,10 +33,13 @@ import io.muster.metadata.image.PartitionChanges;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.resource.Resource;
+import io.muster.rpc.v1.CheckpointResults;
 import io.muster.rpc.v1.CheckpointSave;
 import io.muster.rpc.v1.PartitionRefs;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /** Controllers that decide wrongly. Stateless. */
@@ -73,6 +78,72 @@ final class DecisionBugs {
             saving((image, report, save) -> image.partition(save.getResourceId(), save.getPartition())
                     .filter(state -> state.releasing() == report.broker())
                     .map(state -> new SaveCheckpoints.Report(report.broker(), -1, List.of(save))));
+
+    /** The last save of a hand-over is rejected for a full quota, although there is room. */
+    static final DecisionMaker REJECTS_LAST_SAVES = new DecisionMaker() {
+        @Override
+        @SuppressWarnings("unchecked")
+        public <R> Decision<R> decide(Command<R> command, MetadataImage image, DecisionContext context) {
+            if (!(command instanceof SaveCheckpoints saves)
+                    || !saves.reports().stream()
+                            .flatMap(report -> report.saves().stream())
+                            .allMatch(CheckpointSave::getUrgent)) {
+                return command.decide(image, context);
+            }
+            return (Decision<R>) Decision.nothing(saves.reports().stream()
+                    .map(report -> CheckpointResults.newBuilder()
+                            .addAllRejected(report.saves().stream()
+                                    .map(CheckpointSave::getSequence)
+                                    .toList())
+                            .setRejection("The quota is full.")
+                            .build())
+                    .toList());
+        }
+    };
+
+    /** A save that is decided again counts as stored, although the log may have rejected its batch. */
+    static DecisionMaker trustsEarlierDecisions() {
+        Set<CheckpointSave> decided = new HashSet<>();
+        return new DecisionMaker() {
+            @Override
+            public <R> Decision<R> decide(Command<R> command, MetadataImage image, DecisionContext context) {
+                Decision<R> decision = command.decide(image, context);
+                if (!(command instanceof SaveCheckpoints saves) || decision.isEmpty()) {
+                    return decision;
+                }
+                List<CheckpointSave> rows = saves.reports().stream()
+                        .flatMap(report -> report.saves().stream())
+                        .toList();
+                return decided.addAll(rows) ? decision : new Decision<>(decision.cause(), List.of(), decision.reply());
+            }
+        };
+    }
+
+    /** The later pieces of a decision on an expired lease assume that the broker has had no lease since. */
+    static final DecisionMaker TRUSTS_AN_OLD_EXPIRY = new DecisionMaker() {
+        @Override
+        @SuppressWarnings("unchecked")
+        public <R> Decision<R> decide(Command<R> command, MetadataImage image, DecisionContext context) {
+            Decision<R> decision = command.decide(image, context);
+            Command<?> rest = decision.rest();
+            if (rest instanceof LeaseOver over) {
+                rest = new LeaseOver(asWithheld(over.lease()), over.reason(), over.byProof());
+            } else if (rest instanceof FenceBroker fence && fence.lease() != null) {
+                rest = new FenceBroker(
+                        fence.id(),
+                        fence.epoch(),
+                        fence.kind(),
+                        fence.reason(),
+                        fence.flapping(),
+                        asWithheld(fence.lease()));
+            }
+            return new Decision<>(decision.cause(), decision.records(), decision.reply(), (Command<R>) rest);
+        }
+
+        private ExpiredLease asWithheld(ExpiredLease lease) {
+            return new ExpiredLease(lease.broker(), lease.epoch(), true, 0);
+        }
+    };
 
     private interface Forgery {
         Optional<SaveCheckpoints.Report> of(MetadataImage image, SaveCheckpoints.Report report, CheckpointSave save);

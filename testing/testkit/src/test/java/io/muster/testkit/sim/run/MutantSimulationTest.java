@@ -476,6 +476,16 @@ class MutantSimulationTest {
                         "invariant 27",
                         deciding(DecisionBugs.REFUSES_LAST_SAVES)),
                 Arguments.of(
+                        "the last checkpoint of a hand-over is rejected without a reason",
+                        from(1).only(SimFeature.CHECKPOINTS, OperatorCommand.MOVE),
+                        "invariant 27: no documented reason",
+                        deciding(DecisionBugs.REJECTS_LAST_SAVES)),
+                Arguments.of(
+                        "a checkpoint counts as stored after the log has rejected it",
+                        from(1).only(SimFeature.CHECKPOINTS, FaultKind.BUSY_LOG),
+                        "invariant 27",
+                        deciding(DecisionBugs.trustsEarlierDecisions())),
+                Arguments.of(
                         "a minority renews a lease",
                         from(1).only(FaultKind.ISOLATION),
                         "invariant 5",
@@ -609,6 +619,21 @@ class MutantSimulationTest {
                         return new Slot(slot.entry().getControllerEpoch(), slot.entry());
                     }
                 }));
+    }
+
+    /** Between two pieces, the broker must be unfenced and get a lease again. Few brokers have decisions of many pieces. */
+    @Test
+    void aDelayedPieceThatTrustsAnOldExpiryIsCaught() {
+        Mix mix = Mix.of(
+                Set.of(SimFeature.CONTROLLER_LEASES),
+                Set.of(FaultKind.DELAYED_PIECE, FaultKind.ISOLATION, FaultKind.FLAPPING_LINK),
+                Set.of(OperatorCommand.FENCE));
+        search(
+                "a later piece trusts an old expiry of a lease",
+                6,
+                "invariant 5:",
+                seed -> new SimPlan(new ClusterShape(2L * seed, 3, 3, false, 500, 300_000), mix, 3000, 2000),
+                deciding(DecisionBugs.TRUSTS_AN_OLD_EXPIRY));
     }
 
     /** Random faults rarely combine a controller that has the longer timeout with a cut of its own broker, so this arranges it. */
