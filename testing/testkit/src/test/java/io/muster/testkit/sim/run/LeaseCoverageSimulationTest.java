@@ -26,7 +26,7 @@ class LeaseCoverageSimulationTest {
                 bug("rule 5", 1, () -> LeaseBugs.MINORITY_COUNTS),
                 bug("rule 6", 1, () -> LeaseBugs.LEASE_OUTLASTS_PROMISE),
                 bug("rule 7", 3, () -> LeaseBugs.IGNORES_OFFSET),
-                bug("rule 8", 6, LeaseBugs::countsReportsWithoutWithdrawal),
+                bug("rule 8", 13, LeaseBugs::countsReportsWithoutWithdrawal),
                 bug("drift margin", 1, () -> LeaseBugs.NO_DRIFT_MARGIN),
                 bug("all together", 1, LeaseBugs::all));
     }

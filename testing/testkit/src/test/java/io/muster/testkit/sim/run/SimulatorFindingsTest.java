@@ -131,7 +131,10 @@ class SimulatorFindingsTest {
             cluster.runFor((losses < 7 ? 10_000 : 1000) * MS);
         }
         cluster.start(5);
-        cluster.runFor(3000 * MS);
+        cluster.runFor(2000 * MS);
+        for (int ms = 0; ms < 2000 && trials.unserved(Set.of(4)).isPresent(); ms += 50) {
+            cluster.runFor(50 * MS); // a hand-over to broker 5 may be in progress
+        }
         MetadataImage image = cluster.invariants().image();
         assertThat(image.broker(4).orElseThrow().losses().isWaiting(image.clockMs()))
                 .isTrue();
