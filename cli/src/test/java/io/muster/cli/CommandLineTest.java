@@ -161,8 +161,9 @@ class CommandLineTest {
     @Test
     void aParkedPartitionIsReleasedByName() {
         assertThat(at(controller.address(), "partitions", "release", "orders/3", "--dry-run")
-                        .out())
-                .isEqualToIgnoringNewLines("Released orders/3, dry run");
+                        .out()
+                        .lines())
+                .containsExactly("Nothing was changed. Expected result:", "Released orders/3, dry run");
         assertThat(at(controller.address(), "partitions", "release", "orders").code())
                 .isEqualTo(ExitCodes.USAGE);
     }

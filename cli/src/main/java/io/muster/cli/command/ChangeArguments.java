@@ -7,9 +7,11 @@ import picocli.CommandLine.Option;
 
 /** Options shared by all commands that change the cluster. */
 public final class ChangeArguments {
+    static final String DRY_RUN = "--dry-run";
+
     private static final int ACTOR_CHARS_MAX = 100;
 
-    @Option(names = "--dry-run", description = "Show the result without applying it.")
+    @Option(names = DRY_RUN, description = "Show the result without applying it.")
     private boolean dryRun;
 
     @Option(

@@ -63,6 +63,10 @@ public abstract class ClusterCommand<T extends MessageOrBuilder> implements Call
             return Json.of(reply) + System.lineSeparator();
         }
         StringWriter text = new StringWriter();
+        if (spec.commandLine().getParseResult().matchedOptionValue(ChangeArguments.DRY_RUN, false)) {
+            // The controller words its reply as if it had made the change.
+            text.write(ForecastPrinter.HEADING + System.lineSeparator());
+        }
         print(reply, out.onto(text, options.output()));
         return text.toString();
     }

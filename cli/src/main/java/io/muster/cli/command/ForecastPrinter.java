@@ -16,6 +16,9 @@ import java.util.List;
 
 /** Prints what would happen. Stateless. */
 public final class ForecastPrinter {
+    /** The first line of every dry run. */
+    static final String HEADING = "Nothing was changed. Expected result:";
+
     /** More are for programs. */
     private static final int MOVES_SHOWN = 20;
 
@@ -36,7 +39,7 @@ public final class ForecastPrinter {
     }
 
     public static void print(ForecastReply forecast, PrintWriter out) {
-        out.println("Nothing was changed. Expected result:");
+        out.println(HEADING);
         out.println();
         printMoves(forecast, out);
         new Table<BrokerLoad>()

@@ -215,7 +215,7 @@ public final class ResourcesCommand extends GroupCommand {
             ResourceInfo r = reply.getResource();
             out.println((reply.getOffset() < 0 ? "Would create " : "Created ") + r.getName() + " with "
                     + count(r.getPartitions(), "partition") + " of " + count(r.getReplicas(), "replica")
-                    + (reply.getOffset() < 0 ? "; nothing was changed." : " at offset " + reply.getOffset() + "."));
+                    + (reply.getOffset() < 0 ? "." : " at offset " + reply.getOffset() + "."));
         }
     }
 
