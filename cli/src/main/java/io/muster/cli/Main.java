@@ -76,8 +76,8 @@ public final class Main {
         String[] line = helpLast(args);
         MusterCommand root = new MusterCommand();
         ErrorReporter reporter = new ErrorReporter(root, List.of(line));
-        return root.commandLine(line)
-                .registerConverter(Integer.class, new WholeNumber<>(Integer::valueOf))
+        CommandLine commands = root.commandLine(line);
+        return commands.registerConverter(Integer.class, new WholeNumber<>(Integer::valueOf))
                 .registerConverter(int.class, new WholeNumber<>(Integer::valueOf))
                 .registerConverter(Long.class, new WholeNumber<>(Long::valueOf))
                 .registerConverter(long.class, new WholeNumber<>(Long::valueOf))
@@ -90,7 +90,7 @@ public final class Main {
                 .setExecutionStrategy(Main::execute)
                 .setExecutionExceptionHandler(reporter)
                 .setParameterExceptionHandler(reporter)
-                .execute(line);
+                .execute(CheckpointValue.escaped(commands.getCommandSpec(), line));
     }
 
     /** Rewrites "help brokers list" as "brokers list --help". */

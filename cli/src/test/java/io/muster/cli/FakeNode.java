@@ -56,6 +56,7 @@ import io.muster.rpc.v1.ReplayHistoryReply;
 import io.muster.rpc.v1.ReplayHistoryRequest;
 import io.muster.rpc.v1.ResourceInfo;
 import io.muster.rpc.v1.SetBrokerCordonRequest;
+import io.muster.rpc.v1.SetCheckpointRequest;
 import io.muster.rpc.v1.SetSettingsRequest;
 import io.muster.rpc.v1.SettingInfo;
 import io.muster.rpc.v1.StartOperationRequest;
@@ -100,6 +101,7 @@ final class FakeNode implements AutoCloseable {
     volatile boolean deniesAccess;
 
     final List<DeleteResourceRequest> deleted = new CopyOnWriteArrayList<>();
+    final List<String> checkpoints = new CopyOnWriteArrayList<>();
     volatile long describeAfterMs;
     final List<ReadHistoryRequest> asked = new CopyOnWriteArrayList<>();
     volatile int changes = 2;
@@ -232,6 +234,12 @@ final class FakeNode implements AutoCloseable {
         public void deleteResource(DeleteResourceRequest request, StreamObserver<ChangeReply> observer) {
             deleted.add(request);
             answer(observer, ChangeReply.newBuilder().setMessage("Deleted").build());
+        }
+
+        @Override
+        public void setCheckpoint(SetCheckpointRequest request, StreamObserver<ChangeReply> observer) {
+            checkpoints.add(request.getValue().toStringUtf8());
+            changed(observer, "Set");
         }
 
         @Override

@@ -80,7 +80,10 @@ public final class CheckpointsCommand extends GroupCommand {
                 description = "The partition, as in orders/3.")
         private PartitionName name = new PartitionName("", 0);
 
-        @Parameters(index = "1", paramLabel = "VALUE", description = "The value, stored as UTF-8.")
+        @Parameters(
+                index = "1",
+                paramLabel = "VALUE",
+                description = "The value, stored as UTF-8. A leading @ is part of it, and names no file.")
         private String value = "";
 
         @Option(names = "--base64", description = "VALUE is the Base64 form of the bytes.")
