@@ -7,6 +7,7 @@ import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.DataIds;
+import io.muster.metadata.image.resource.Resource;
 import io.muster.metadata.storage.DurableFiles;
 import io.muster.node.DataCheck;
 import io.muster.node.DataFlush;
@@ -118,6 +119,8 @@ public final class DataDirectory {
      * empty. When the files return, their replicas copy the empty partition over them.
      */
     public synchronized DataDirectory stored(Collection<Partition> partitions) {
+        partitions.forEach(
+                partition -> Objects.requireNonNull(partition.resource(), "the resource name of a stored partition"));
         stored = List.copyOf(partitions);
         isDeclared = true;
         isComplete = false;
@@ -132,9 +135,16 @@ public final class DataDirectory {
      * succeeded here and that was not dropped, even if it is empty. So {@code prepare} must create a file or directory for the partition,
      * and sync it, before it returns. Muster records those partitions in the file {@code muster-partitions.txt}.
      *
+     * @throws IllegalArgumentException if a partition has a number that no resource can have
      * @since 0.4.0
      */
     public synchronized DataDirectory storedExactly(Collection<Partition> partitions) {
+        for (Partition partition : partitions) {
+            if (partition.number() < 0 || partition.number() >= Resource.PARTITIONS_MAX) {
+                throw new IllegalArgumentException("The stored partition " + partition + " has a number outside 0 to "
+                        + (Resource.PARTITIONS_MAX - 1) + "; list only partitions that Muster has prepared.");
+            }
+        }
         stored(partitions);
         isComplete = true;
         return this;

@@ -9,6 +9,7 @@ import io.muster.agent.core.lease.SuspendAwareClock;
 import io.muster.agent.core.port.AgentListener;
 import io.muster.agent.core.port.AgentListeners;
 import io.muster.agent.core.port.AgentState;
+import io.muster.agent.core.session.Registrations;
 import io.muster.agent.rpc.ReconnectThrottle;
 import io.muster.agent.rpc.SessionClient;
 import io.muster.agent.rpc.VoterConnections;
@@ -355,6 +356,7 @@ public final class Agent implements AutoCloseable {
     /** Says where clients reach the application from now on, by protocol. */
     public void announce(Map<String, String> endpoints) {
         Map<String, String> copy = Map.copyOf(endpoints);
+        Registrations.checkEndpoints(settings, copy);
         inbox.add((agent, nowNs) -> agent.announce(copy, nowNs));
     }
 

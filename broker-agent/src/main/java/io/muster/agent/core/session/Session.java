@@ -3,20 +3,15 @@ package io.muster.agent.core.session;
 import io.muster.agent.core.base.AgentSettings;
 import io.muster.agent.core.base.Nanos;
 import io.muster.agent.core.port.AgentOutputs;
-import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.MetadataImage;
-import io.muster.metadata.image.broker.BrokerLimits;
-import io.muster.metadata.image.broker.HandledResources;
 import io.muster.rpc.v1.CheckpointSave;
 import io.muster.rpc.v1.CheckpointSaves;
 import io.muster.rpc.v1.Farewell;
 import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.LeadReport;
 import io.muster.rpc.v1.Register;
-import io.muster.rpc.v1.Registration;
 import io.muster.rpc.v1.SessionUp;
 import io.muster.task.PauseDetector;
-import io.muster.text.OneLine;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
@@ -29,8 +24,6 @@ import java.util.random.RandomGenerator;
  * streams are ignored. Not thread-safe.
  */
 final class Session {
-    private static final SafeLogger LOG = SafeLogger.of(Session.class);
-
     /** Shortest pause between two heartbeats. Reports that come up meanwhile go into the next one. */
     private static final long GAP_NS = 5_000_000L;
     /** Most unanswered heartbeats that are remembered. A renewal for an older one would come too late anyway. */
@@ -154,7 +147,7 @@ final class Session {
                 .setReportsStatus(true)
                 .setAgreesToHandOvers(true)
                 .setShutdownTimeoutMs(settings.shutdownTimeoutMs())
-                .setBroker(record())
+                .setBroker(Registrations.of(settings, endpoints))
                 .addAllDiedLeading(diedLeading());
         if (image.nextOffset() > 0) {
             register.setLogId(image.logId());
@@ -171,38 +164,6 @@ final class Session {
                         .setLeaderEpoch(lead.leaderEpoch())
                         .build())
                 .toList();
-    }
-
-    private Registration record() {
-        Registration.Builder registration = Registration.newBuilder()
-                .setBrokerId(settings.nodeId())
-                .setIncarnation(settings.incarnation())
-                .setDirectoryId(settings.directoryId())
-                .setDataId(settings.data().id())
-                .setStartNumber(settings.startNumber())
-                .setHost(settings.host())
-                .setPort(settings.port())
-                .setRack(settings.rack())
-                .setApplicationVersion(settings.applicationVersion())
-                .putAllTags(settings.tags())
-                .setCapacity(settings.capacity())
-                .setReplicaLimit(settings.replicaLimit())
-                .setMinFormatLevel(settings.minFormatLevel())
-                .setMaxFormatLevel(settings.maxFormatLevel())
-                .setVersion(settings.version())
-                .putAllEndpoints(endpoints)
-                .setWorkload(settings.workload().toRecord());
-        boolean fits = registration.build().getSerializedSize() <= BrokerLimits.REGISTRATION_BYTES_MAX
-                && settings.workload().names().stream().allMatch(OneLine::is);
-        if (!fits && !settings.workload().names().isEmpty()) {
-            LOG.warn(
-                    "Broker {} may be given any resource: the names of those that it handles exceed the {} bytes of a registration, or"
-                            + " have control characters. Use required tags instead.",
-                    settings.nodeId(),
-                    BrokerLimits.REGISTRATION_BYTES_MAX);
-            registration.setWorkload(HandledResources.ALL.toRecord());
-        }
-        return registration.build();
     }
 
     void registered(long heartbeatIntervalMs, long nowNs) {

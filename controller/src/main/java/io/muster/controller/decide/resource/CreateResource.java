@@ -39,7 +39,7 @@ import java.util.TreeMap;
  */
 public record CreateResource(CreateResourceRequest request) implements AdminCommand<CreateResourceReply> {
     /** Most partitions of one resource. */
-    public static final int MAX_PARTITIONS = 1_000_000;
+    public static final int MAX_PARTITIONS = Resource.PARTITIONS_MAX;
 
     @Override
     public Decision<CreateResourceReply> decide(MetadataImage image, DecisionContext context) {

@@ -27,6 +27,9 @@ public record Resource(
         OwnershipMode ownership,
         SlotRuns slots,
         ResourcePolicy policy) {
+    /** Most partitions of one resource. */
+    public static final int PARTITIONS_MAX = 1_000_000;
+
     /** Wanted replicas of each partition. */
     public int replicationFactor() {
         return policy.replicationFactor();
