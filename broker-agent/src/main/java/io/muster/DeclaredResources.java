@@ -8,18 +8,19 @@ import io.muster.logging.SafeLogger;
 import io.muster.task.ExponentialBackoff;
 import io.muster.task.SharedThreads;
 import io.muster.task.Threads;
-import io.muster.task.Waits;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.slf4j.event.Level;
 
@@ -33,8 +34,10 @@ final class DeclaredResources implements AutoCloseable {
 
     private static final ExponentialBackoff WAITING_BACKOFF_MS = new ExponentialBackoff(100, 500);
     private static final ExponentialBackoff REFUSED_BACKOFF_MS = new ExponentialBackoff(100, 10_000);
-    /** A cluster that is starting may lack brokers for so long without a warning in the log. */
-    private static final Duration START_TIME = Duration.ofSeconds(10);
+    /** A controller may lack brokers for so long before that counts as a problem: they can only register once it is elected. */
+    static final Duration START_TIME = Duration.ofSeconds(10);
+
+    private final LongSupplier clockNs;
 
     /** By resource name, the reason why it is not as declared. */
     private final Map<String, String> missing = new ConcurrentSkipListMap<>();
@@ -47,6 +50,10 @@ final class DeclaredResources implements AutoCloseable {
             new LinkedBlockingQueue<>(),
             Threads.numberedDaemons("muster-declared-"),
             new ThreadPoolExecutor.DiscardPolicy());
+
+    DeclaredResources(LongSupplier clockNs) {
+        this.clockNs = clockNs;
+    }
 
     /**
      * @param ensure makes one attempt
@@ -61,7 +68,7 @@ final class DeclaredResources implements AutoCloseable {
                     .toList();
             missing.put(
                     name, awaited.isEmpty() ? "waiting for the controller" : "waiting for resource " + awaited.get(0));
-            Creation creation = new Creation(name, () -> ensure.accept(name, spec));
+            Creation creation = new Creation(name, spec.replicas(), () -> ensure.accept(name, spec));
             var unused = CompletableFuture.allOf(
                             awaited.stream().map(earlier::get).toArray(CompletableFuture<?>[]::new))
                     .thenRun(creation::enqueue);
@@ -84,15 +91,17 @@ final class DeclaredResources implements AutoCloseable {
     /** Its attempts do not overlap. */
     private final class Creation {
         private final String name;
+        private final int replicas;
         private final Runnable ensure;
         private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
-        private final long warnFromNs = Waits.deadlineNs(START_TIME);
+        private OptionalLong shortageSinceNs = OptionalLong.empty();
         private boolean hasLoggedShortage;
         private int waits;
         private int refusals;
 
-        Creation(String name, Runnable ensure) {
+        Creation(String name, int replicas, Runnable ensure) {
             this.name = name;
+            this.replicas = replicas;
             this.ensure = ensure;
         }
 
@@ -110,14 +119,27 @@ final class DeclaredResources implements AutoCloseable {
             });
         }
 
+        /** Counts from the first call, not from the start of this node, which may have waited long for the other voters. */
+        private boolean isShortageRecent() {
+            long nowNs = clockNs.getAsLong();
+            shortageSinceNs = OptionalLong.of(shortageSinceNs.orElse(nowNs));
+            return nowNs - shortageSinceNs.getAsLong() < START_TIME.toNanos();
+        }
+
         private void failed(RuntimeException failure) {
             ErrorCode code = failure instanceof MusterException known ? known.code() : ErrorCode.INTERNAL;
             boolean lacksBrokers = failure instanceof MusterException known && ErrorStatus.isBrokerShortage(known);
             String why = Objects.requireNonNullElse(failure.getMessage(), failure.toString());
             if (lacksBrokers || code.isRetryable() || code == ErrorCode.ALREADY_EXISTS) {
-                missing.put(name, "still waiting. " + why);
+                boolean isStarting = lacksBrokers && isShortageRecent();
+                missing.put(
+                        name,
+                        isStarting
+                                ? "still waiting for brokers to join; it requires " + replicas
+                                        + (replicas == 1 ? " replica" : " replicas")
+                                : "still waiting. " + why);
                 // The node reports a missing quorum itself.
-                boolean warns = lacksBrokers && !hasLoggedShortage && System.nanoTime() - warnFromNs >= 0;
+                boolean warns = lacksBrokers && !isStarting && !hasLoggedShortage;
                 hasLoggedShortage |= warns;
                 LOG.log(warns ? Level.WARN : Level.DEBUG, "Still waiting to create resource {}. {}", name, why);
                 var unused = SharedThreads.after(WAITING_BACKOFF_MS.delay(++waits), this::enqueue);

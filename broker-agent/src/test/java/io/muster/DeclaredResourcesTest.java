@@ -4,19 +4,54 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.muster.client.ResourceSpec;
+import io.muster.client.transport.ErrorStatus;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
+import io.muster.logging.RecentLog;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class DeclaredResourcesTest {
     private static final ResourceSpec SPEC = ResourceSpec.of(1, 1);
+
+    @Test
+    void aShortageOfBrokersIsReportedOnlyWhenItHasLastedUnderAController() {
+        String advice = "Resource late cannot be created; request fewer replicas.";
+        MusterException refusal = new MusterException(ErrorCode.FAILED_PRECONDITION, advice);
+        AtomicReference<MusterException> reply =
+                new AtomicReference<>(new MusterException(ErrorCode.NOT_CONTROLLER, "No controller."));
+        AtomicLong nowNs = new AtomicLong();
+
+        try (DeclaredResources declared = new DeclaredResources(nowNs::get)) {
+            declared.create(
+                    (name, spec) -> {
+                        throw Objects.requireNonNull(reply.get());
+                    },
+                    Map.of("late", ResourceSpec.of(4, 2)));
+            await().until(() -> declared.warnings().contains("resource late: still waiting. No controller."));
+
+            nowNs.addAndGet(10 * DeclaredResources.START_TIME.toNanos());
+            reply.set(new MusterException(refusal.code(), advice, ErrorStatus.ofBrokerShortage(refusal)));
+            await().until(() -> declared.warnings()
+                    .contains("resource late: still waiting for brokers to join; it requires 2 replicas"));
+            assertThat(RecentLog.text().lines()).noneMatch(line -> line.contains(" WARN ") && line.contains(advice));
+
+            nowNs.addAndGet(DeclaredResources.START_TIME.toNanos());
+            await().untilAsserted(() -> assertThat(RecentLog.text().lines())
+                    .anyMatch(line -> line.contains(" WARN ") && line.contains(advice)));
+            assertThat(declared.warnings()).containsExactly("resource late: still waiting. " + advice);
+        }
+    }
 
     @ParameterizedTest
     @EnumSource(names = {"FAILED_PRECONDITION", "NOT_FOUND", "UNAVAILABLE", "ALREADY_EXISTS"})
@@ -29,7 +64,7 @@ class DeclaredResourcesTest {
         Set<String> created = ConcurrentHashMap.newKeySet();
         Set<Thread> threads = ConcurrentHashMap.newKeySet();
 
-        try (DeclaredResources declared = new DeclaredResources()) {
+        try (DeclaredResources declared = new DeclaredResources(System::nanoTime)) {
             declared.create(
                     (name, spec) -> {
                         threads.add(Thread.currentThread());
