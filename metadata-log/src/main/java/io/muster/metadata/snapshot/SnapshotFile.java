@@ -8,6 +8,7 @@ import io.muster.log.v1.SnapshotFooter;
 import io.muster.log.v1.SnapshotHeader;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.storage.DurableFiles;
+import io.muster.metadata.storage.FileModes;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -36,9 +37,11 @@ public final class SnapshotFile {
         SnapshotEncoder.write(image, out);
     }
 
-    /** Writes {@code image} as {@code file}, which appears only when every byte is on disk. */
+    /** Writes {@code image} as {@code file}, which appears only when every byte is on disk. Other users get no access to it. */
     public static void write(MetadataImage image, Path file) throws IOException {
         Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
+        Files.deleteIfExists(temporary); // it would keep its mode
+        Files.createFile(temporary, FileModes.of(temporary, "rw-rw----"));
         writeUnpublished(image, temporary);
         DurableFiles.publish(temporary, file);
     }

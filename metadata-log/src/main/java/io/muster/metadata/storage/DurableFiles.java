@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
 
 /**
  * Writes files so that they survive a power cut. A file is either complete or does not exist. The steps are: write a
@@ -55,17 +56,23 @@ public final class DurableFiles {
         }
     }
 
-    /** Creates {@code directory} and its missing parents, and makes each durable. */
+    /**
+     * Creates {@code directory} and its missing parents, and makes each durable. A new {@code directory} gives other users no access, because
+     * the metadata may hold secrets. The parents get the default mode: the application may keep its own files there.
+     */
     public static void createDirectories(Path directory) throws IOException {
-        Path absolute = directory.toAbsolutePath();
+        create(directory.toAbsolutePath(), FileModes.of(directory, "rwxrwx---"));
+    }
+
+    private static void create(Path absolute, FileAttribute<?>... attributes) throws IOException {
         if (Files.isDirectory(absolute)) {
             return;
         }
         Path parent = absolute.getParent();
         if (parent != null) {
-            createDirectories(parent);
+            create(parent);
         }
-        Files.createDirectories(absolute);
+        Files.createDirectories(absolute, attributes);
         if (parent != null) {
             syncDirectory(parent);
         }
