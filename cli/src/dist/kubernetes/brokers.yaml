@@ -55,6 +55,7 @@ spec:
                 configMapKeyRef: {name: muster-cluster, key: id, optional: true}
             - {name: MUSTER_LOG_FORMAT, value: json}
             - {name: MUSTER_HEAP_OPTS, value: "-Xms256m -Xmx512m"} # at most half of the memory limit
+            # A JMX port or a Java agent goes into MUSTER_NODE_OPTS: commands in this container inherit MUSTER_OPTS.
             - name: MUSTER_BROKER_VERSION # changes with each rollout, so that partitions move to the new pods
               valueFrom:
                 fieldRef: {fieldPath: "metadata.labels['pod-template-hash']"}

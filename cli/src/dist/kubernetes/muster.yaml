@@ -90,6 +90,7 @@ spec:
                 configMapKeyRef: {name: muster-cluster, key: id, optional: true}
             - {name: MUSTER_LOG_FORMAT, value: json}
             - {name: MUSTER_HEAP_OPTS, value: "-Xms256m -Xmx512m"} # at most half of the memory limit
+            # A JMX port or a Java agent goes into MUSTER_NODE_OPTS: commands in this container inherit MUSTER_OPTS.
           resources: # no CPU limit: a throttled node misses its heartbeats
             requests: {cpu: 500m, memory: 1Gi}
             limits: {memory: 1Gi}

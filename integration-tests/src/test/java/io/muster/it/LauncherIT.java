@@ -28,6 +28,17 @@ class LauncherIT {
     }
 
     @Test
+    void theOptionsOfTheNodeReachNoOtherCommand() throws Exception {
+        String printed = Script.run(dir, """
+                export MUSTER_OPTS="-Dscope=all -XshowSettings:properties" MUSTER_NODE_OPTS="-Dscope=node -XX:+UseParallelGC"
+                muster node --help 2>&1
+                muster --version 2>&1
+                """);
+
+        assertThat(Script.found("(?m)^ +scope = (\\w+)", printed)).containsExactly("node", "all");
+    }
+
+    @Test
     void theVersionNamesTheCommitIfTheSourceTreeHasOne() throws Exception {
         Path git = Path.of("../.git").toAbsolutePath();
         String release = Distribution.home().getFileName().toString().replace("muster-", "muster ");
