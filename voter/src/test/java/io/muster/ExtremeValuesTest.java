@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.micrometer.core.instrument.MeterRegistry;
 import io.muster.agent.Follower;
 import io.muster.agent.LogPosition;
 import io.muster.agent.Ownership;
@@ -273,7 +274,7 @@ class ExtremeValuesTest implements Workload {
         } else if (type == ResourceSpec.class) {
             return Arrays.asList(ResourceSpec.of(1, 1), null, ResourceSpec.of(Integer.MAX_VALUE, Integer.MAX_VALUE));
         }
-        assertThat(type.isInterface() || type == DataDirectory.class || type.getSimpleName().equals("MeterRegistry"))
+        assertThat(type.isInterface() || type == DataDirectory.class || type == MeterRegistry.class)
                 .as("add the extreme values of %s", type)
                 .isTrue();
         return Collections.singletonList(null);
