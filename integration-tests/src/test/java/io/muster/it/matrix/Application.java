@@ -31,6 +31,20 @@ abstract class Application {
         return List.of();
     }
 
+    /** True if a stop or a drain has the time to wait for each of its actions before it calls {@code release}. */
+    boolean hasOnlyShortActions() {
+        return false;
+    }
+
+    boolean isServed() {
+        return ledger.owners().size() == spec.partitions();
+    }
+
+    /** Always true for an application that does not write regularly. */
+    boolean hasWrittenMoreThan(long writes) {
+        return acknowledgedWrites() > writes;
+    }
+
     long acknowledgedWrites() {
         return ledger.acknowledged().cardinality();
     }
@@ -54,15 +68,31 @@ abstract class Application {
         return new Application(name, spec) {
             @Override
             Workload startOn(Node node) {
-                return new Stateless(ledger, program.apply(node, ledger), new ConcurrentHashMap<>());
+                Lead lead = program.apply(node, ledger);
+                return workload(ownership -> {
+                    ledger.led(ownership);
+                    return lead.start(ownership);
+                });
             }
         };
     }
 
-    private record Stateless(Ledger ledger, Lead program, Map<Ownership, Node.Step> releases) implements Workload {
+    static Workload workload(Lead program) {
+        return new Stateless(program, new ConcurrentHashMap<>());
+    }
+
+    /** Leaves the partitions to {@code jobs}, and tells the ledger. */
+    Workload recorded(Workload jobs) {
+        return workload(ownership -> {
+            ledger.led(ownership);
+            jobs.lead(ownership);
+            return () -> jobs.release(ownership, Duration.ZERO);
+        });
+    }
+
+    private record Stateless(Lead program, Map<Ownership, Node.Step> releases) implements Workload {
         @Override
         public void lead(Ownership ownership) throws Exception {
-            ledger.led(ownership);
             releases.put(ownership, program.start(ownership));
         }
 

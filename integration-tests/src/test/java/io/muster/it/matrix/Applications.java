@@ -4,7 +4,6 @@ import static io.muster.it.matrix.Application.stateless;
 import static io.muster.it.matrix.Node.work;
 
 import io.muster.Workloads;
-import io.muster.agent.Ownership;
 import io.muster.agent.Workload;
 import io.muster.client.ResourceSpec;
 import io.muster.it.matrix.Application.Lead;
@@ -16,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -42,16 +42,32 @@ final class Applications {
                 stateless("long-holds", ResourceSpec.of(4, 1), Applications::longHolds),
                 stateless("overlapping-jobs", ResourceSpec.of(4, 1), Applications::overlappingJobs),
                 stateless("consumer", ResourceSpec.of(4, 1), Applications::consumer),
-                new CheckpointedConsumer(),
+                stateless("cancels-job", ResourceSpec.of(4, 1), (node, ledger) -> cancelsJob(node, ledger, JOB_MS)),
                 new DurableStore(dir.resolve("store")),
-                new ReplicatedLog()));
+                new ReplicatedLog(),
+                new IdleOwner(),
+                ClosingStore.forRequests(),
+                ClosingStore.forJobs(),
+                new RoutedService(),
+                new TokenRow(),
+                new FencedConsumer(),
+                new LockedStore(),
+                new SlotReader(),
+                new DailyJob()));
+        if (Api.HAS_CHECKPOINTS) {
+            rows.addAll(List.of(new CheckpointedConsumer(), new HourlyJob()));
+        }
         if (event == Event.JOIN) { // in a drain or a stop, its calls time out: see docs/ownership.md
-            rows.add(stateless("calls-in-guards", ResourceSpec.of(12, 2), Applications::callsInGuards));
+            rows.add(callsInGuards());
         }
         return rows;
     }
 
-    private static Node.Step workers(Node node, int count, long staggerMs, Node.Step step) {
+    static Application callsInGuards() {
+        return stateless("calls-in-guards", ResourceSpec.of(12, 2), Applications::callsInGuards);
+    }
+
+    static Node.Step workers(Node node, int count, long staggerMs, Node.Step step) {
         IntStream.range(0, count).forEach(i -> node.repeat(i * staggerMs, 0, step));
         return () -> {};
     }
@@ -115,7 +131,7 @@ final class Applications {
         return ownership -> {
             job.lead(ownership);
             return () -> {
-                expectIdle(ledger, ownership);
+                ledger.expectIdle(ownership);
                 job.release(ownership, Duration.ZERO);
             };
         };
@@ -130,14 +146,24 @@ final class Applications {
                     0,
                     () -> io.schedule(ledger.held(ownership, System.nanoTime()), JOB_MS, TimeUnit.MILLISECONDS)
                             .get());
-            return () -> expectIdle(ledger, ownership);
+            return () -> ledger.expectIdle(ownership);
         };
     }
 
-    private static void expectIdle(Ledger ledger, Ownership released) {
-        if (ledger.isActing(released)) {
-            ledger.interruptions.add(released + " was released during its only job");
-        }
+    /** Jobs run back to back, until {@code release} interrupts their thread. */
+    static Lead cancelsJob(Node node, Ledger ledger, long jobMs) {
+        return ownership -> {
+            Future<?> jobs = node.threads.submit(() -> {
+                while (ownership.isValid()) {
+                    ledger.guarded(ownership, () -> work(jobMs));
+                }
+                return true;
+            });
+            return () -> {
+                ledger.expectIdle(ownership);
+                jobs.cancel(true);
+            };
+        };
     }
 
     private static Lead overlappingJobs(Node node, Ledger ledger) {
@@ -160,7 +186,9 @@ final class Applications {
                     int other = (ownership.partition().number() + 1 + requests.incrementAndGet() % 11) % 12;
                     work(200);
                     if (!Waits.until(() -> ledger.owners().containsKey(other), Duration.ofSeconds(5))) {
-                        ledger.interruptions.add("a call from " + ownership + " to partition " + other + " timed out");
+                        ledger.suffered(
+                                Measure.FAILED_REQUESTS,
+                                "a call from " + ownership + " to partition " + other + " timed out");
                     }
                 }));
     }

@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * A consumer whose cursors are only in Muster. It saves after every tenth record and in {@code release}, and never waits for a save. An
- * acknowledged save is an acknowledged write, and a record that the successor repeats is an overlap.
+ * acknowledged save is an acknowledged write.
  */
 final class CheckpointedConsumer extends Application {
     private static final int RECORDS_PER_SAVE = 10;
@@ -64,7 +64,9 @@ final class CheckpointedConsumer extends Application {
         AtomicLong cursor = new AtomicLong(start);
         AtomicLong previous = cursors.put(partition, cursor);
         if (previous != null && previous.get() != start) {
-            ledger.overlaps.add(ownership + " starts at " + start + ", and its predecessor stopped at " + previous);
+            ledger.suffered(
+                    Measure.REPEATED_WORK,
+                    ownership + " starts at " + start + ", and its predecessor stopped at " + previous);
         }
         return cursor;
     }

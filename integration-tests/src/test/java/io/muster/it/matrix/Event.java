@@ -1,12 +1,8 @@
 package io.muster.it.matrix;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
-
 import io.muster.Muster;
 import io.muster.agent.Ownership;
 import io.muster.client.Answers;
-import io.muster.client.restart.RestartReport;
 import io.muster.exit.LeaveResult;
 import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.OperationState;
@@ -43,8 +39,7 @@ enum Event {
     MAINTENANCE(Kind.ONE_NODE, Event::maintenance),
     HOT_PARTITION(Kind.ONE_NODE, Event::heatOnePartition),
     RESTART_RUN(Kind.NODE_BY_NODE, cluster -> {
-        RestartReport report = cluster.restartRun();
-        assertThat(report.end()).as(report.reason()).isEqualTo(RestartReport.End.DONE);
+        cluster.restartAll(Cluster.TIMEOUT);
         return () -> {};
     }),
     KILL(Kind.UNPLANNED, cluster -> stop(cluster, Muster::kill)),
@@ -89,6 +84,10 @@ enum Event {
         return this == FIRST_START || this == PAUSE;
     }
 
+    int voters() {
+        return this == FIRST_START ? 1 : 3;
+    }
+
     boolean promises(Kind promise) {
         return kind.compareTo(promise) >= 0;
     }
@@ -104,7 +103,8 @@ enum Event {
     }
 
     private static void leave(Muster member) {
-        assertThat(member.leave(Cluster.TIMEOUT)).isEqualTo(new LeaveResult(true, List.of()));
+        LeaveResult result = member.leave(Cluster.TIMEOUT);
+        Cluster.require(result.equals(new LeaveResult(true, List.of())), "the leave ended with " + result);
     }
 
     /** One partition becomes as heavy as all that its node leads, so the node must give up at least a third of them. */
@@ -120,7 +120,7 @@ enum Event {
                 .count();
         long before = led.get();
         hot.reportLoad(before);
-        await().atMost(Cluster.TIMEOUT).until(led::get, count -> count <= before * 2 / 3);
+        Cluster.await("the node has given up a third of its partitions", () -> led.get() <= before * 2 / 3);
         return () -> hot.reportLoad(1);
     }
 
@@ -145,11 +145,9 @@ enum Event {
         long id = Answers.await(started).getOperation().getId();
         ListOperationsRequest request =
                 ListOperationsRequest.newBuilder().setId(id).build();
-        await().atMost(Cluster.TIMEOUT)
-                .until(
-                        () -> Answers.await(cluster.admin.listOperations(request))
-                                .getOperations(0),
-                        isDone);
+        Supplier<OperationInfo> operation =
+                () -> Answers.await(cluster.admin.listOperations(request)).getOperations(0);
+        Cluster.await("the operation has moved all partitions", () -> isDone.test(operation.get()));
         return id;
     }
 }

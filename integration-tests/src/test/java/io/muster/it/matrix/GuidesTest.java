@@ -89,9 +89,10 @@ class GuidesTest {
 
     /** {@code DocBlocksTest} looks for these fences. */
     enum Guide {
-        JOB_RUNNER("long-job", "Billing", INVOICES, "```java job-runner\n", "```properties job-runner-settings\n"),
+        JOB_RUNNER(
+                "hourly-job", "Billing", INVOICES, "```java job-runner\n", "```properties job-runner-settings\n"),
         ROUTED_SERVICE(
-                "event-loops",
+                "routed-service",
                 "OrderService",
                 ORDER_STORE,
                 "```java routed-service\n",

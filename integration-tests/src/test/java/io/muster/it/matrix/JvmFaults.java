@@ -1,14 +1,8 @@
 package io.muster.it.matrix;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
-
 import io.muster.agent.NotOwnerException;
 import io.muster.agent.Ownership;
-import io.muster.client.Answers;
 import io.muster.config.BrokerKeys;
-import io.muster.rpc.v1.SetSettingsRequest;
-import io.muster.rpc.v1.SettingChange;
 import io.muster.task.Threads;
 import io.muster.testkit.process.Shell;
 import java.time.Duration;
@@ -16,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The events that hit the whole JVM, and so all members at once. Each returns what undoes it. */
@@ -28,16 +23,10 @@ final class JvmFaults {
 
     /** Many more threads than processors call guards in a loop. */
     static Runnable overload(Cluster cluster) {
-        Answers.await(cluster.admin.setSettings(SetSettingsRequest.newBuilder()
-                .addChanges(SettingChange.newBuilder()
-                        .setKey(BrokerKeys.SESSION_TIMEOUT_MS.name())
-                        .setValue("10000"))
-                .build()));
+        cluster.set(BrokerKeys.SESSION_TIMEOUT_MS, 10_000);
         List<Ownership> owners = owners(cluster);
-        await("longer leases")
-                .atMost(Cluster.TIMEOUT)
-                .until(() -> owners.stream()
-                        .allMatch(owner -> owner.validUntilNanos() - System.nanoTime() > 5_000_000_000L));
+        Predicate<Ownership> hasLongLease = owner -> owner.validUntilNanos() - System.nanoTime() > 5_000_000_000L;
+        Cluster.await("the leases are longer", () -> owners.stream().allMatch(hasLongLease));
         long endNs = System.nanoTime() + OVERLOAD.toNanos();
         CountDownLatch started = new CountDownLatch(1);
         List<CompletableFuture<Void>> threads = Stream.generate(() -> CompletableFuture.runAsync(
@@ -68,8 +57,8 @@ final class JvmFaults {
         long self = ProcessHandle.current().pid();
         Shell.Result result =
                 Shell.attempt(List.of("sh", "-c", "kill -STOP " + self + "; sleep 4; kill -CONT " + self));
-        assertThat(result.ok()).as(result.output()).isTrue();
-        assertThat(owners).as("the ownerships from before the pause").noneMatch(Ownership::isValid);
+        Cluster.require(result.ok(), result.output());
+        Cluster.require(owners.stream().noneMatch(Ownership::isValid), "an ownership has outlived the pause");
         return () -> {};
     }
 

@@ -3,12 +3,13 @@ package io.muster.it.matrix;
 import io.muster.agent.Ownership;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 
 /**
  * What one application has seen on all nodes. It is also the state of the stateless ones: each owner continues a copy of its predecessor's
@@ -22,12 +23,20 @@ final class Ledger {
     private final List<Ownership> running = new ArrayList<>();
     private final Map<Ownership, BitSet> states = new HashMap<>();
     private final BitSet acknowledged = new BitSet();
+    private final Map<Measure, List<String>> harms = new EnumMap<>(Measure.class);
     private int writes;
 
-    final List<String> overlaps = new CopyOnWriteArrayList<>();
     final Map<Ownership, String> disturbances = new ConcurrentHashMap<>();
-    /** What a drain or a stop may do to the application, and balancing may not. */
-    final List<String> interruptions = new CopyOnWriteArrayList<>();
+
+    synchronized void suffered(Measure harm, String what) {
+        harms.computeIfAbsent(harm, unused -> new ArrayList<>()).add(what);
+    }
+
+    synchronized List<String> harms(Measure... kinds) {
+        return Stream.of(kinds)
+                .flatMap(kind -> harms.getOrDefault(kind, List.of()).stream())
+                .toList();
+    }
 
     synchronized void led(Ownership ownership) {
         Ownership previous = owners.put(ownership.partition().number(), ownership);
@@ -36,7 +45,8 @@ final class Ledger {
         running.stream()
                 .filter(other -> other.partition().equals(ownership.partition()))
                 .findAny()
-                .ifPresent(other -> overlaps.add(
+                .ifPresent(other -> suffered(
+                        Measure.OVERLAPS,
                         "an action of " + other + " overlaps its successor on node " + ownership.nodeId()));
     }
 
@@ -55,6 +65,9 @@ final class Ledger {
             try {
                 body.run();
                 return write(ownership);
+            } catch (Exception e) {
+                suffered(Measure.INTERRUPTED_ACTIONS, "an action of " + ownership + " ended with " + e);
+                throw e;
             } finally {
                 end(ownership);
             }
@@ -87,8 +100,11 @@ final class Ledger {
         running.remove(ownership);
     }
 
-    synchronized boolean isActing(Ownership ownership) {
-        return running.contains(ownership);
+    /** For a {@code release} that takes away what its only job needs. */
+    synchronized void expectIdle(Ownership released) {
+        if (running.contains(released)) {
+            suffered(Measure.RELEASED_UNDER_ACTIONS, released + " was released during its only job");
+        }
     }
 
     synchronized int write(Ownership ownership) {

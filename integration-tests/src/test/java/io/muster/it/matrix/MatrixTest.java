@@ -81,7 +81,7 @@ class MatrixTest {
 
         application.ledger.guarded(stale, () -> application.ledger.led(FakeOwnership.of("planted", 0, 2)));
 
-        assertThat(application.ledger.overlaps).hasSize(1);
+        assertThat(application.ledger.harms(Measure.OVERLAPS)).hasSize(1);
         assertThat(application.lostWrites()).isOne();
     }
 }

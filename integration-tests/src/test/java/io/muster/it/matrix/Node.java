@@ -18,6 +18,9 @@ final class Node {
     private final Consumer<String> onFailure;
     final ExecutorService threads = own(Executors.newCachedThreadPool());
 
+    /** Set when its stop begins. Its clients go elsewhere from then on. */
+    volatile boolean isStopping;
+
     interface Step {
         void run() throws Exception;
     }
@@ -34,6 +37,15 @@ final class Node {
     /** Waits if a callback comes before the join has returned. */
     Muster muster() {
         return member.join();
+    }
+
+    boolean isReady() {
+        return muster().health().isReady();
+    }
+
+    /** As {@code /rolloutz}, or as {@code /readyz} on a release without the gate. */
+    boolean passesProbe() {
+        return isReady() && (!Api.HAS_GATE || muster().rolloutProblem().isEmpty());
     }
 
     <T extends ExecutorService> T own(T pool) {

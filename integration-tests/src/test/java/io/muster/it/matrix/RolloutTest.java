@@ -67,8 +67,7 @@ class RolloutTest {
         try (Cluster cluster = new Cluster(dir, 3, version.applications(isInstalled::get))) {
             synchronized (STARTING) {
                 cluster.start(1, 2, 3);
-                await().atMost(Cluster.TIMEOUT)
-                        .until(() -> cluster.nodes().stream().allMatch(node -> passes(node.muster())));
+                await().atMost(Cluster.TIMEOUT).until(cluster::passesProbes);
             }
             await().atMost(Cluster.TIMEOUT).during(RolloutGates.WINDOW).until(() -> isServed(cluster, version));
             isInstalled.set(true);
@@ -91,11 +90,6 @@ class RolloutTest {
     private static boolean isServed(Cluster cluster, Version version) {
         return cluster.applications.stream()
                 .allMatch(each -> each.ledger.owners().size() == each.spec.partitions() - version.unservable());
-    }
-
-    /** As {@code /rolloutz}. */
-    private static boolean passes(Muster member) {
-        return member.health().isReady() && member.rolloutProblem().isEmpty();
     }
 
     private static Muster restart(Cluster cluster, int id) {

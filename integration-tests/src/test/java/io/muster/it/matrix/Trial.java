@@ -13,12 +13,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -44,7 +41,7 @@ final class Trial {
     }
 
     static List<String> run(Event event, Path dir, List<Application> applications) {
-        try (Cluster cluster = new Cluster(dir, event == Event.FIRST_START ? 1 : 3, applications)) {
+        try (Cluster cluster = new Cluster(dir, event.voters(), applications)) {
             Trial trial = new Trial(cluster);
             try {
                 trial.play(event);
@@ -76,13 +73,16 @@ final class Trial {
             check(application -> disturbances(application, before.getOrDefault(application, Map.of())));
         }
         if (event.promises(Event.Kind.BALANCING)) {
-            check(application -> application.ledger.interruptions.stream());
+            check(application -> harms(application, Measure.FAILED_REQUESTS, Measure.RELEASED_UNDER_ACTIONS));
         }
 
         undo.run();
         awaitRest();
         if (event.promises(Event.Kind.NODE_BY_NODE)) {
-            check(application -> application.ledger.overlaps.stream());
+            check(application -> harms(application, Measure.OVERLAPS, Measure.REPEATED_WORK));
+            check(application -> application.hasOnlyShortActions()
+                    ? harms(application, Measure.RELEASED_UNDER_ACTIONS)
+                    : Stream.empty());
         }
         // A partition that is changing hands has no owner to read from. A lost write never returns.
         eventually(application -> unless(application.lostWrites() == 0, "acknowledged writes are lost"));
@@ -96,7 +96,7 @@ final class Trial {
                         unevenness(application),
                         refusals(application),
                         unless(
-                                application.acknowledgedWrites() > written.getOrDefault(application, 0L),
+                                application.hasWrittenMoreThan(written.getOrDefault(application, 0L)),
                                 "it writes nothing"))
                 .flatMap(each -> each));
         if (problems.isEmpty()) {
@@ -122,20 +122,18 @@ final class Trial {
     }
 
     private static Stream<String> unserved(Application application) {
-        Set<Integer> served = application.ledger.owners().keySet();
-        return unless(served.size() == application.spec.partitions(), "only " + served + " are served");
+        return unless(
+                application.isServed(), "only " + application.ledger.owners().keySet() + " are served");
     }
 
     private Stream<String> unevenness(Application application) {
-        Collection<Ownership> owners = application.ledger.owners().values();
-        List<Long> counts = cluster.nodes().stream()
-                .map(node -> owners.stream()
-                        .filter(owner -> owner.nodeId() == node.id)
-                        .count())
-                .toList();
         return Stream.concat(
                 unserved(application),
-                unless(Collections.max(counts) - Collections.min(counts) <= 1, "the nodes lead " + counts));
+                unless(cluster.isEven(application), "the nodes lead " + cluster.leaderships(application)));
+    }
+
+    private static Stream<String> harms(Application application, Measure... kinds) {
+        return application.ledger.harms(kinds).stream();
     }
 
     private static Stream<String> disturbances(Application application, Map<Integer, Ownership> before) {
