@@ -43,6 +43,10 @@ public enum EarlierVersion {
         return values()[values().length - 1];
     }
 
+    public String commit() {
+        return commit;
+    }
+
     /** The newest format level that it reads. */
     public int formatLevel() {
         return formatLevel;
@@ -75,7 +79,7 @@ public enum EarlierVersion {
     }
 
     /** Its distribution; empty if it is neither cached nor in the history, as in a shallow clone or a source archive. */
-    private Optional<Path> distribution() throws IOException, InterruptedException {
+    public Optional<Path> distribution() throws IOException, InterruptedException {
         Path cache = cache();
         Path home = cache.resolve(commit);
         // Parallel test JVMs and other checkouts share the cache.
@@ -98,7 +102,8 @@ public enum EarlierVersion {
         return Optional.of(home);
     }
 
-    private static Path cache() throws IOException {
+    /** The directory of the cache, which exists afterwards. */
+    public static Path cache() throws IOException {
         String given = System.getenv().getOrDefault("XDG_CACHE_HOME", "");
         Path base = given.isEmpty() ? Path.of(System.getProperty("user.home"), ".cache") : Path.of(given);
         try {

@@ -28,7 +28,7 @@ import java.util.concurrent.locks.LockSupport;
 /** A program that embeds a node with two workloads: the {@link ReplicatedStore}, whose leaders write all the time, and the witness. */
 public final class StoreNode {
     /** A system property that is true if the program runs on the jars of an {@link EarlierVersion}. */
-    static final String ON_EARLIER_RELEASE = "muster.it.earlier";
+    public static final String ON_EARLIER_RELEASE = "muster.it.earlier";
 
     private static final Duration WRITE_INTERVAL = Duration.ofMillis(300);
 
