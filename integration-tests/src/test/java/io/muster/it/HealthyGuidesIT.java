@@ -69,8 +69,10 @@ class HealthyGuidesIT {
             awaitHealthy(cluster);
 
             muster(cluster, "resources", "pause", resource);
-            cluster.awaitThat("the owners have released " + resource, () -> cluster.partitions().stream()
-                    .allMatch(partition -> partition.getLeader() < 0 && partition.getReleasing() < 0));
+            cluster.awaitThat(
+                    "the owners have released " + resource,
+                    () -> cluster.partitions().stream()
+                            .allMatch(partition -> partition.getLeader() < 0 && partition.getReleasing() < 0));
             awaitHealthy(cluster);
             muster(cluster, "resources", "resume", resource);
             cluster.awaitAllLedBy(1, 2, 3);

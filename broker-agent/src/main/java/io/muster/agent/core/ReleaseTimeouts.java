@@ -157,9 +157,8 @@ final class ReleaseTimeouts {
             ownership.endPlannedHandOver();
         }
         boolean hasReturned = replica.phase() == ReplicaPhase.STANDBY;
-        boolean hasTimeLeft = leftNs(timer, nowNs) > 0
-                && ownership.lease().holds()
-                && (!hasReturned || isSaving.test(ownership));
+        boolean hasTimeLeft =
+                leftNs(timer, nowNs) > 0 && ownership.lease().holds() && (!hasReturned || isSaving.test(ownership));
         boolean isOptional = ownership.isInPlannedHandOver()
                 && (replica.target().releases() || hasTimeLeft) // a cancelled one only awaits its release
                 && optional.mayBeOptional(replica.partition(), grant.revokeOffset());

@@ -130,8 +130,8 @@ public final class AgentMetrics implements AgentListener, CallbackListener {
                 .baseUnit("seconds")
                 .register(registry);
         // This counter refers to the supplier weakly; the gauges keep it alive.
-        FunctionCounter.builder("muster.agent.saves.rejected", status, s -> (double)
-                        s.get().rejectedSaves())
+        FunctionCounter.builder("muster.agent.saves.rejected", status, s ->
+                        (double) s.get().rejectedSaves())
                 .description("Saves of checkpoints that were rejected, because of a full quota or the format level.")
                 .register(registry);
         for (AgentState state : AgentState.values()) {

@@ -89,8 +89,7 @@ class GuidesTest {
 
     /** {@code DocBlocksTest} looks for these fences. */
     enum Guide {
-        JOB_RUNNER(
-                "hourly-job", "Billing", INVOICES, "```java job-runner\n", "```properties job-runner-settings\n"),
+        JOB_RUNNER("hourly-job", "Billing", INVOICES, "```java job-runner\n", "```properties job-runner-settings\n"),
         ROUTED_SERVICE(
                 "routed-service",
                 "OrderService",

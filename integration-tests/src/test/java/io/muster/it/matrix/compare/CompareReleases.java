@@ -42,7 +42,8 @@ public final class CompareReleases implements Callable<Integer> {
     String earlier = EarlierVersion.last().commit();
 
     @Option(names = "--later", paramLabel = "COMMIT")
-    @Nullable String later;
+    @Nullable
+    String later;
 
     @Parameters(paramLabel = "CELL")
     List<String> cells = new ArrayList<>();

@@ -33,8 +33,11 @@ final class Distribution implements Comparison.Build {
 
     @Override
     public CompletableFuture<Experience> run(Experiment experiment, int run) {
-        return runs.computeIfAbsent(experiment.name() + "." + run, name -> CompletableFuture.supplyAsync(
-                () -> result(experiment, name), task -> Threads.daemon(name, task).start()));
+        return runs.computeIfAbsent(
+                experiment.name() + "." + run,
+                name -> CompletableFuture.supplyAsync(
+                        () -> result(experiment, name),
+                        task -> Threads.daemon(name, task).start()));
     }
 
     private Experience result(Experiment experiment, String name) {

@@ -214,8 +214,9 @@ class LongJobSimulationTest {
         });
         List<Ownership> owned = process(cluster).core().ownerships();
         owned.forEach(ownership -> overlapActions(cluster, ownership, actionMs * MS));
-        cluster.invariants().observe(applied -> assertThat(revokedWithActions(applied.after(), owned))
-                .isLessThan(2));
+        cluster.invariants()
+                .observe(applied ->
+                        assertThat(revokedWithActions(applied.after(), owned)).isLessThan(2));
 
         cluster.start(NEW);
         cluster.runFor(30 * SECOND + partitions * actionMs * MS);

@@ -184,10 +184,11 @@ class RolloutGateSimulationTest {
         restart(1, broken::add);
         assertThat(within(20, () -> gate(1).getState() == State.FAILED)).isTrue();
         List<Long> retriesNs = new ArrayList<>();
-        cluster.invariants().observe(applied -> applied.delta().partitions().stream()
-                .filter(change -> Objects.requireNonNull(change.after()).leader() == 1
-                        && Objects.requireNonNull(change.before()).leader() != 1)
-                .forEach(change -> retriesNs.add(cluster.queue().nowNs())));
+        cluster.invariants()
+                .observe(applied -> applied.delta().partitions().stream()
+                        .filter(change -> Objects.requireNonNull(change.after()).leader() == 1
+                                && Objects.requireNonNull(change.before()).leader() != 1)
+                        .forEach(change -> retriesNs.add(cluster.queue().nowNs())));
 
         cluster.runFor(170 * SECOND);
 
@@ -356,10 +357,12 @@ class RolloutGateSimulationTest {
 
         restart(leader(), id -> {});
 
-        assertThat(within(90, () -> BROKERS.stream()
-                                .filter(id -> gate(id).getState() == State.PASSED)
-                                .count()
-                        < 2))
+        assertThat(within(
+                        90,
+                        () -> BROKERS.stream()
+                                        .filter(id -> gate(id).getState() == State.PASSED)
+                                        .count()
+                                < 2))
                 .isFalse();
     }
 
