@@ -5,17 +5,20 @@ import io.muster.agent.core.port.OwnershipHandle;
 import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.ReleaseProgress;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * Lets {@code release} follow the guarded actions of a planned hand-over, because it may close what they use. Balancing waits up to the
  * action limit. A stop or a drain waits only briefly, because {@code release} may be what ends a long action. Not thread-safe.
  *
  * <p>The image does not say why a partition was revoked, so a hand-over with running actions asks the controller with a heartbeat at once.
- * The heartbeats also say when the actions have ended, which ends the turn of an offer.
+ * The heartbeats also say when the actions have ended, which ends the turn of an offer as far as {@link ReleasePace} allows.
  */
 final class ActionWaits {
     private static final long SHORT_WAIT_NS = 500_000_000L;
@@ -26,17 +29,22 @@ final class ActionWaits {
 
     private final Leaving leaving;
     private final OptionalMoves optional;
+    private final Supplier<HandOverLimits> limits;
+    private final ReleasePace pace = new ReleasePace();
     /** Since when each release has been waiting. */
     private final Map<LocalReplica, Long> waiting = new LinkedHashMap<>();
     /** The lengths of the waits that have ended. */
     private final Map<LocalReplica, Long> waited = new HashMap<>();
+    /** The waits that the controller has confirmed as those of balancing. A later stop or drain leaves their releases the whole timeout. */
+    private final Set<LocalReplica> awaitedForBalance = new HashSet<>();
 
     private final Map<LocalReplica, ReleaseProgress> progress = new LinkedHashMap<>();
     private boolean hasUnsent;
     private long sentNs;
     private long nextNs = Nanos.NEVER;
 
-    ActionWaits(Leaving leaving, OptionalMoves optional) {
+    ActionWaits(Leaving leaving, OptionalMoves optional, Supplier<HandOverLimits> limits) {
+        this.limits = limits;
         this.leaving = leaving;
         this.optional = optional;
     }
@@ -47,6 +55,9 @@ final class ActionWaits {
         long untilNs = waited.containsKey(replica) ? Long.MIN_VALUE : waitsUntilNs(replica, sinceNs);
         if (nowNs < untilNs) {
             boolean isNew = waiting.put(replica, sinceNs) == null;
+            if (optional.isListed(replica.partition())) {
+                awaitedForBalance.add(replica);
+            }
             nextNs = Math.min(nextNs, Math.min(untilNs, nowNs + RECHECK_NS));
             boolean isUnknown =
                     !leaving.isAsked() && !optional.covers(grantOf(replica).revokeOffset());
@@ -86,23 +97,32 @@ final class ActionWaits {
         return Objects.requireNonNull(replica.grant());
     }
 
+    /** True unless the controller has only ever treated the hand-over as required. */
+    private boolean beganAsBalancing(LocalReplica replica) {
+        return mayBeBalancing(replica) || awaitedForBalance.contains(replica);
+    }
+
     /** By how much the wait postpones the release timeout. The controller enforces that of a required, token-fenced hand-over itself. */
     long creditNs(LocalReplica replica, long nowNs) {
-        return replica.target().isTokenFenced() && !mayBeBalancing(replica)
+        return replica.target().isTokenFenced() && !beganAsBalancing(replica)
                 ? 0
                 : waited.getOrDefault(replica, nowNs - waiting.getOrDefault(replica, nowNs));
     }
 
     /** The replica has taken a step. */
-    void update(LocalReplica replica) {
+    void update(LocalReplica replica, long nowNs) {
         Grant grant = replica.grant();
-        if (grant == null || !replica.target().releases()) {
-            return;
+        if (grant != null && replica.target().releases()) {
+            updateProgress(replica, grant);
         }
+        pace.update(replica, !progress.isEmpty() && progress.containsKey(replica), nowNs);
+    }
+
+    private void updateProgress(LocalReplica replica, Grant grant) {
         boolean hasWaited = waiting.containsKey(replica) || waited.containsKey(replica);
         if ((hasWaited || grant.isDrained())
                 && grant.ownership().isInPlannedHandOver()
-                && mayBeBalancing(replica)
+                && beganAsBalancing(replica)
                 && (progress.size() < REPORTED_MAX || progress.containsKey(replica))) {
             ReleaseProgress now = ReleaseProgress.newBuilder()
                     .setResourceId(replica.partition().resourceId())
@@ -119,6 +139,7 @@ final class ActionWaits {
     void forget(LocalReplica replica) {
         waiting.remove(replica);
         waited.remove(replica);
+        awaitedForBalance.remove(replica);
         progress.remove(replica);
     }
 
@@ -140,7 +161,9 @@ final class ActionWaits {
     void fill(Heartbeat.Builder heartbeat, long nowNs) {
         hasUnsent = false;
         sentNs = nowNs;
-        progress.keySet().removeIf(replica -> !mayBeBalancing(replica));
-        heartbeat.addAllReleaseProgress(progress.values());
+        progress.keySet().removeIf(replica -> !beganAsBalancing(replica));
+        progress.forEach((replica, report) -> heartbeat.addReleaseProgress(report.toBuilder()
+                .setEndsTurn(report.getActionsEnded()
+                        && pace.hasRoom(report.getResourceId(), limits.get().release(replica.target())))));
     }
 }

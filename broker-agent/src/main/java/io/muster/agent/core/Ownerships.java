@@ -68,7 +68,7 @@ final class Ownerships {
                 Duration.ofMillis(settings.releaseTimeoutMs()), Duration.ofMillis(settings.shutdownTimeoutMs()));
         this.listener = listener;
         this.checkpoints = new CheckpointReports(outputs::complete);
-        this.timeouts = new ReleaseTimeouts(host.nodeId(), leaving, checkpoints::hasPending);
+        this.timeouts = new ReleaseTimeouts(host.nodeId(), leaving, checkpoints::hasPending, this::limits);
     }
 
     /** How long the cluster waits from now on. */

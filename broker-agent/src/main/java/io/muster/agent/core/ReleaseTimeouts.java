@@ -13,6 +13,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Limits how long a hand-over waits for this broker, one partition at a time. When the release timeout has passed, renewals no longer
@@ -53,11 +54,11 @@ final class ReleaseTimeouts {
     private final ActionWaits waits;
     private long count;
 
-    ReleaseTimeouts(int me, Leaving leaving, Predicate<OwnershipHandle> isSaving) {
+    ReleaseTimeouts(int me, Leaving leaving, Predicate<OwnershipHandle> isSaving, Supplier<HandOverLimits> limits) {
         this.me = me;
         this.leaving = leaving;
         this.isSaving = isSaving;
-        this.waits = new ActionWaits(leaving, optional);
+        this.waits = new ActionWaits(leaving, optional, limits);
     }
 
     ActionWaits waits() {
@@ -159,9 +160,9 @@ final class ReleaseTimeouts {
         boolean hasReturned = replica.phase() == ReplicaPhase.STANDBY;
         boolean hasTimeLeft =
                 leftNs(timer, nowNs) > 0 && ownership.lease().holds() && (!hasReturned || isSaving.test(ownership));
+        // After a cancellation, the ownership is taken back if its release returns in time.
         boolean isOptional = ownership.isInPlannedHandOver()
-                && (replica.target().releases() || hasTimeLeft) // a cancelled one only awaits its release
-                && optional.mayBeOptional(replica.partition(), grant.revokeOffset());
+                && (replica.target().releases() ? optional.mayBeOptional(replica.partition(), grant.revokeOffset()) : hasTimeLeft);
         boolean isAwaitedByDrain = ownership.isInPlannedHandOver()
                 && optional.isDraining(replica.partition())
                 && nowNs < grant.actionLimitNs();

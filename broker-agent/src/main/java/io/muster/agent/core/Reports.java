@@ -98,7 +98,7 @@ final class Reports {
         losses.update(replica);
         status.update(replica, standing, nowNs);
         starting.update(replica, nowNs);
-        waits.update(replica);
+        waits.update(replica, nowNs);
         consent.update(replica);
     }
 

@@ -5,6 +5,7 @@ import static io.muster.metadata.image.PartitionState.NONE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.agent.Ownership;
+import io.muster.agent.core.port.Callback;
 import io.muster.agent.core.port.CallbackKind;
 import io.muster.agent.core.port.ReleaseOutcome;
 import io.muster.log.v1.BrokerState;
@@ -18,7 +19,10 @@ import io.muster.rpc.v1.PartitionRefs;
 import io.muster.rpc.v1.ReleaseProgress;
 import io.muster.rpc.v1.SessionDown;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -203,6 +207,57 @@ class AgentReleaseOrderTest {
         assertThat(rig.callKinds()).containsExactly(CallbackKind.RELEASE);
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"DRAIN", "STOP"})
+    void aTokenFencedReleaseKeepsItsTimeoutIfBalancingHasDelayedIt(Cause cause) {
+        beginAction(OwnershipMode.TOKEN_FENCED);
+        revoke(Cause.BALANCE);
+        rig.passWithLease(2_000);
+
+        if (cause == Cause.STOP) {
+            rig.core.stop(rig.nowNs);
+        }
+        answer(cause);
+        rig.passWithLease(600);
+
+        assertThat(rig.call().timeLeft()).isEqualTo(TIMEOUT);
+        assertThat(rig.heartbeat().getReleaseProgressList()).singleElement().matches(ReleaseProgress::getAwaitedActions);
+    }
+
+    /** Each revoke follows the end of the last turn. Returns the most calls of {@code release} that were in progress at once. */
+    private int handOverInTurns(boolean shareALock) {
+        int partitions = 40;
+        rig.optionalReleases = OptionalReleases.getDefaultInstance();
+        rig.leading(partitions, ME, 2);
+        Map<Callback, Long> endsNs = new LinkedHashMap<>();
+        long lockedUntilNs = 0;
+        int most = 0;
+        for (int next = 0; next < partitions || !rig.calls.isEmpty(); rig.passWithLease(20)) {
+            if (next < partitions
+                    && rig.heartbeat().getReleaseProgressList().stream().allMatch(ReleaseProgress::getEndsTurn)) {
+                rig.apply(rig.log.change("orders", next++, edit -> edit.leader(NONE).releasing(ME)));
+                lockedUntilNs = Math.max(rig.nowNs, shareALock ? lockedUntilNs : 0) + 300 * AgentRig.MS;
+                assertThat(lockedUntilNs - rig.nowNs).isLessThan(TIMEOUT.toNanos());
+                endsNs.put(rig.call(), lockedUntilNs);
+            }
+            most = Math.max(most, rig.calls.size());
+            List.copyOf(rig.calls).stream()
+                    .filter(call -> Objects.requireNonNull(endsNs.get(call)) <= rig.nowNs)
+                    .forEach(call -> rig.returns(call, null));
+        }
+        return most;
+    }
+
+    @Test
+    void independentReleasesOverlap() {
+        assertThat(handOverInTurns(false)).isGreaterThan(10);
+    }
+
+    @Test
+    void releasesThatShareALockStayWithinTheirTimeout() {
+        assertThat(handOverInTurns(true)).isLessThanOrEqualTo(3);
+    }
+
     @Test
     void beforeReleaseAndReleaseShareTheTimeoutWithoutTheWait() {
         rig.implemented.add(CallbackKind.BEFORE_RELEASE);
@@ -287,6 +342,9 @@ class AgentReleaseOrderTest {
         rig.passWithLease(5_000);
 
         rig.apply(rig.log.change("orders", edit -> edit.releasing(NONE).leader(ME)));
+
+        answer(Cause.MOVE);
+        rig.passWithLease(900);
 
         assertThat(rig.finishCalls()).containsExactly(CallbackKind.RELEASE, CallbackKind.LEAD);
         assertThat(rig.owned().epoch()).isGreaterThan(ownership.epoch());

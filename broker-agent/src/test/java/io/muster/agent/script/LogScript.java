@@ -158,6 +158,13 @@ public final class LogScript {
         return append(records);
     }
 
+    /** Changes one partition of a resource. */
+    public Applied change(String name, int partition, UnaryOperator<PartitionEdit> edit) {
+        PartitionChanges changes = new PartitionChanges(image);
+        changes.put(edit.apply(changes.edit(image.resource(name).orElseThrow().slotOf(partition))));
+        return append(Record.newBuilder().setPartitionChanges(changes.toRecord()).build());
+    }
+
     public PartitionState at(String resource, int partition) {
         return image.partition(image.resource(resource).orElseThrow().id(), partition)
                 .orElseThrow();

@@ -15,15 +15,18 @@ import java.util.TreeMap;
 import java.util.function.LongSupplier;
 
 /**
- * The hand-overs that have outlasted their release timeout. A required one of a token-fenced partition is granted immediately. An optional
- * one is cancelled one minute after the action limit, or becomes required if its broker cannot keep the partition. Not thread-safe.
+ * The hand-overs that have outlasted their release timeout. A required one of a token-fenced partition is granted immediately, unless its
+ * {@code release} was waiting for actions until it became required. An optional one is cancelled one minute after the action limit, or becomes required if its broker cannot keep the partition. Not thread-safe.
  */
 final class OverdueHandOvers {
     private static final SafeLogger LOG = SafeLogger.of(OverdueHandOvers.class);
     private static final long CANCEL_AFTER_NS = 60_000_000_000L;
     private static final long RETRY_NS = 1_000_000_000L;
+    /** For a broker to learn that a hand-over is required. */
+    private static final long NOTICE_NS = 1_000_000_000L;
 
-    private record Overdue(PartitionState state, long sinceNs, long cancelNs) {}
+    /** @param isRestarted {@code dueNs} is the end of a second release timeout */
+    private record Overdue(PartitionState state, long sinceNs, long dueNs, boolean isRestarted) {}
 
     private final DutyCommands commands;
     private final OptionalHandOvers optional;
@@ -37,7 +40,7 @@ final class OverdueHandOvers {
     }
 
     void add(PartitionState state, long nowNs) {
-        bySlot.put(state.slot(), new Overdue(state, nowNs, nowNs + CANCEL_AFTER_NS));
+        bySlot.put(state.slot(), new Overdue(state, nowNs, nowNs + CANCEL_AFTER_NS, false));
     }
 
     void clear() {
@@ -55,13 +58,15 @@ final class OverdueHandOvers {
             if (state == null) {
                 bySlot.remove(overdue.state().slot());
             } else if (state.resource().ownership() == OwnershipMode.TOKEN_FENCED && !optional.isOptional(state)) {
-                bySlot.remove(state.slot());
-                tokenFenced
-                        .computeIfAbsent(state.releasing(), broker -> new ArrayList<>())
-                        .add(state);
-            } else if (nowNs - overdue.cancelNs() >= 0) {
+                if (!hasTimeForRelease(overdue, state, nowNs)) {
+                    bySlot.remove(state.slot());
+                    tokenFenced
+                            .computeIfAbsent(state.releasing(), broker -> new ArrayList<>())
+                            .add(state);
+                }
+            } else if (nowNs - overdue.dueNs() >= 0) {
                 // A required hand-over stays too: it is optional again if its drain is cancelled.
-                bySlot.put(state.slot(), new Overdue(state, overdue.sinceNs(), nowNs + RETRY_NS));
+                bySlot.put(state.slot(), new Overdue(state, overdue.sinceNs(), nowNs + RETRY_NS, false));
                 if (optional.isOptional(state)
                         && !optional.progressOf(state).getActionsEnded() // the broker limits the rest
                         && isPastActionLimit(state, nowNs - overdue.sinceNs() - CANCEL_AFTER_NS)) {
@@ -70,6 +75,19 @@ final class OverdueHandOvers {
             }
         }
         tokenFenced.forEach((broker, states) -> grantOverdue(broker, states, nowNs));
+    }
+
+    /** The broker calls {@code release}, which may save last, only when a heartbeat tells it that the hand-over is required. */
+    private boolean hasTimeForRelease(Overdue overdue, PartitionState state, long nowNs) {
+        if (overdue.isRestarted()) {
+            return nowNs - overdue.dueNs() < 0;
+        }
+        if (!optional.progressOf(state).getAwaitedActions()) {
+            return false;
+        }
+        long timeoutNs = state.resource().releaseTimeoutMs(releaseTimeoutMs.getAsLong()) * 1_000_000;
+        bySlot.put(state.slot(), new Overdue(state, overdue.sinceNs(), nowNs + NOTICE_NS + timeoutNs, true));
+        return true;
     }
 
     /** The shutdown timeout is read late, because a new controller learns it only with the broker's session. */
@@ -109,6 +127,6 @@ final class OverdueHandOvers {
     }
 
     long nextNs() {
-        return bySlot.values().stream().mapToLong(Overdue::cancelNs).min().orElse(Long.MAX_VALUE);
+        return bySlot.values().stream().mapToLong(Overdue::dueNs).min().orElse(Long.MAX_VALUE);
     }
 }

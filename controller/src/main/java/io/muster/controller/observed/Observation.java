@@ -112,8 +112,8 @@ public final class Observation implements Evidence {
     }
 
     @Override
-    public boolean haveActionsEnded(PartitionState handedOver) {
-        return source.optionalHandOvers().progressOf(handedOver).getActionsEnded();
+    public boolean hasTurnEnded(PartitionState handedOver) {
+        return source.optionalHandOvers().progressOf(handedOver).getEndsTurn();
     }
 
     /** The age of the oldest guarded action on the partition's owner; 0 if it is within the cluster's release timeout, or unknown. */

@@ -57,8 +57,8 @@ public interface Evidence {
         return false;
     }
 
-    /** True if the old owner has reported that no guarded action runs under the partition any more. */
-    default boolean haveActionsEnded(PartitionState handedOver) {
+    /** True if the old owner has reported that its guarded actions have ended, and that it has time for another release. */
+    default boolean hasTurnEnded(PartitionState handedOver) {
         return false;
     }
 

@@ -26,6 +26,7 @@ import io.muster.rpc.v1.ReleaseProgress;
 import io.muster.rpc.v1.Released;
 import io.muster.rpc.v1.SetBrokerFenceRequest;
 import io.muster.rpc.v1.StatusUpdate;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -138,6 +139,36 @@ class ReleaseDeadlinesTest {
         passWithHeartbeats(70_000);
 
         assertThat(partition().isHandingOver()).isEqualTo(haveEnded);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aStopLeavesATokenFencedReleaseItsTimeoutIfBalancingHasDelayedIt(boolean wasDelayed) {
+        rig.ask(new CreateResource(CreateResourceRequest.newBuilder()
+                .setName("tokens")
+                .setPartitions(1)
+                .setReplicas(2)
+                .setOwnership(OwnershipMode.TOKEN_FENCED)
+                .build()));
+        Resource tokens = rig.log.image().resource("tokens").orElseThrow();
+        Supplier<PartitionState> state = () -> rig.log.image().partitionAt(tokens.slotOf(0));
+        Rig.Client owner = state.get().leader() == old.id ? old : next;
+        balance(state.get(), owner == old ? next.id : old.id);
+        owner.beat(Heartbeat.newBuilder()
+                .setWantsUnfenced(true)
+                .setStatus(StatusUpdate.getDefaultInstance())
+                .addReleaseProgress(ReleaseProgress.newBuilder()
+                        .setResourceId(tokens.id())
+                        .setLeaderEpoch(state.get().leaderEpoch())
+                        .setAwaitedActions(wasDelayed)));
+        passWithHeartbeats(3_000);
+
+        owner.beat(Heartbeat.newBuilder().setWantsToStop(true));
+
+        passWithHeartbeats(1_500);
+        assertThat(state.get().isHandingOver()).isEqualTo(wasDelayed);
+        passWithHeartbeats(700);
+        assertThat(state.get().isHandingOver()).isFalse();
     }
 
     @Test

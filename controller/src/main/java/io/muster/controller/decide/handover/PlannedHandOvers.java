@@ -81,7 +81,7 @@ public final class PlannedHandOvers {
                 PartitionState other = image.partitionAt(slots.nextInt());
                 boolean isSameResource =
                         other.resource().id() == offered.resource().id();
-                if ((isSameResource || !isWaiting(other)) && !evidence.haveActionsEnded(other)) {
+                if ((isSameResource || !isWaiting(other)) && !evidence.hasTurnEnded(other)) {
                     return false;
                 }
             }

@@ -241,7 +241,8 @@ class LongJobSimulationTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aTurnEndsWithItsActionsIfTheBrokerReportsThat(boolean reports) {
-        SimSetup.Work work = new SimSetup.Work("jobs", 24, 1, StateKind.STATE_NONE, OwnershipMode.LEASED);
+        FailurePolicy patient = FailurePolicy.newBuilder().setReleaseTimeoutMs(30_000).build();
+        SimSetup.Work work = new SimSetup.Work("jobs", 24, 1, StateKind.STATE_NONE, OwnershipMode.LEASED, patient);
         SimCluster cluster = withOneBroker(work, new PlantedBugs() {
             @Override
             public SessionUp up(SessionUp message) {
@@ -252,7 +253,7 @@ class LongJobSimulationTest {
                                 .build();
             }
         });
-        cluster.calls().slowRelease(true);
+        cluster.calls().slowRelease(true); // six seconds
         List<Ownership> owned = process(cluster).core().ownerships();
         owned.forEach(ownership -> overlapActions(cluster, ownership, 200 * MS));
         IntSummaryStatistics releasing = new IntSummaryStatistics();
