@@ -4,6 +4,7 @@ import static io.muster.it.matrix.Application.stateless;
 import static io.muster.it.matrix.Node.work;
 
 import io.muster.Workloads;
+import io.muster.agent.Partition;
 import io.muster.agent.RetryLater;
 import io.muster.agent.Workload;
 import io.muster.client.ResourceSpec;
@@ -11,6 +12,8 @@ import io.muster.it.matrix.Application.Lead;
 import io.muster.it.matrix.Incident.Plot;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -22,8 +25,10 @@ import java.util.function.Supplier;
 final class Restarts {
     private static final String FAILURE = "a partner is unavailable";
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
-    /** How long the successive connections of a process last. Only the first ends within the window of the gate. */
-    private static final List<Long> CONNECTIONS_MS = List.of(7_000L, 45_000L, 25_000L, 60_000L, 15_000L, 30_000L);
+    /** Within the window of the gate. */
+    private static final long SHORT_CONNECTION_MS = 7_000;
+
+    private static final List<Long> CONNECTIONS_MS = List.of(45_000L, 25_000L, 60_000L, 30_000L);
 
     private Restarts() {}
 
@@ -46,16 +51,27 @@ final class Restarts {
     }
 
     static Plot giveUps() {
-        return restart(List.of(stateless("gives-up", ResourceSpec.of(12, 2), Restarts::losesConnections)), () -> {});
+        Set<Partition> lost = ConcurrentHashMap.newKeySet();
+        Application consumers =
+                stateless("gives-up", ResourceSpec.of(12, 2), (node, ledger) -> losesConnections(node, ledger, lost));
+        return restart(List.of(consumers), () -> {});
     }
 
-    private static Lead losesConnections(Node node, Ledger ledger) {
+    /** Each process has one short connection. Its partition has not failed before, because {@code restart run} would disregard it then. */
+    private static Lead losesConnections(Node node, Ledger ledger, Set<Partition> lost) {
         AtomicInteger connections = new AtomicInteger();
+        AtomicBoolean hadShortOne = new AtomicBoolean();
         return ownership -> {
-            long lastsMs = CONNECTIONS_MS.get(connections.getAndIncrement() % CONNECTIONS_MS.size());
+            boolean isShort = !lost.contains(ownership.partition()) && !hadShortOne.getAndSet(true);
+            long lastsMs = isShort
+                    ? SHORT_CONNECTION_MS
+                    : CONNECTIONS_MS.get(connections.getAndIncrement() % CONNECTIONS_MS.size());
             node.repeat(0, 500, () -> ledger.guarded(ownership, () -> {}));
             var unused = node.threads.submit(() -> {
                 work(lastsMs);
+                if (ownership.isValid()) {
+                    lost.add(ownership.partition());
+                }
                 ownership.giveUp("its connection was lost");
                 return true;
             });
