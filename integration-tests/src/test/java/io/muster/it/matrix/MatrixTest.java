@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicContainer;
 import org.junit.jupiter.api.DynamicTest;
@@ -19,14 +20,26 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One test for each cell. {@code -Dmatrix.events=JOIN,DRAIN} selects events. */
-@Tag("matrix")
 class MatrixTest {
     @TestFactory
+    @Tag("matrix")
     Stream<DynamicContainer> cells(@TempDir Path dir) {
+        return columns(event -> event != Event.RESTART_RUN, dir);
+    }
+
+    /** It takes minutes, for which the other suite has no room. */
+    @TestFactory
+    @Tag("rollouts")
+    Stream<DynamicContainer> cellsOfRestartRun(@TempDir Path dir) {
+        return columns(event -> event == Event.RESTART_RUN, dir);
+    }
+
+    private static Stream<DynamicContainer> columns(Predicate<Event> isInSuite, Path dir) {
         String selected = System.getProperty("matrix.events");
         return (selected == null
                         ? Stream.of(Event.values())
                         : Stream.of(selected.split(",")).map(Event::valueOf))
+                .filter(isInSuite)
                 .map(event ->
                         DynamicContainer.dynamicContainer(event.name(), cellsOf(event, dir.resolve(event.name()))));
     }
@@ -73,6 +86,7 @@ class MatrixTest {
     }
 
     @Test
+    @Tag("matrix")
     void theLedgerFindsAnOwnerThatActsAfterItsSuccessorHasBegun() throws Exception {
         Application application =
                 Application.stateless("planted", ResourceSpec.of(1, 1), (node, ledger) -> ownership -> () -> {});
