@@ -162,7 +162,9 @@ final class ReleaseTimeouts {
                 leftNs(timer, nowNs) > 0 && ownership.lease().holds() && (!hasReturned || isSaving.test(ownership));
         // After a cancellation, the ownership is taken back if its release returns in time.
         boolean isOptional = ownership.isInPlannedHandOver()
-                && (replica.target().releases() ? optional.mayBeOptional(replica.partition(), grant.revokeOffset()) : hasTimeLeft);
+                && (replica.target().releases()
+                        ? optional.mayBeOptional(replica.partition(), grant.revokeOffset())
+                        : hasTimeLeft);
         boolean isAwaitedByDrain = ownership.isInPlannedHandOver()
                 && optional.isDraining(replica.partition())
                 && nowNs < grant.actionLimitNs();

@@ -221,7 +221,9 @@ class AgentReleaseOrderTest {
         rig.passWithLease(600);
 
         assertThat(rig.call().timeLeft()).isEqualTo(TIMEOUT);
-        assertThat(rig.heartbeat().getReleaseProgressList()).singleElement().matches(ReleaseProgress::getAwaitedActions);
+        assertThat(rig.heartbeat().getReleaseProgressList())
+                .singleElement()
+                .matches(ReleaseProgress::getAwaitedActions);
     }
 
     /** Each revoke follows the end of the last turn. Returns the most calls of {@code release} that were in progress at once. */
@@ -235,7 +237,8 @@ class AgentReleaseOrderTest {
         for (int next = 0; next < partitions || !rig.calls.isEmpty(); rig.passWithLease(20)) {
             if (next < partitions
                     && rig.heartbeat().getReleaseProgressList().stream().allMatch(ReleaseProgress::getEndsTurn)) {
-                rig.apply(rig.log.change("orders", next++, edit -> edit.leader(NONE).releasing(ME)));
+                rig.apply(rig.log.change(
+                        "orders", next++, edit -> edit.leader(NONE).releasing(ME)));
                 lockedUntilNs = Math.max(rig.nowNs, shareALock ? lockedUntilNs : 0) + 300 * AgentRig.MS;
                 assertThat(lockedUntilNs - rig.nowNs).isLessThan(TIMEOUT.toNanos());
                 endsNs.put(rig.call(), lockedUntilNs);

@@ -162,7 +162,8 @@ public final class LogScript {
     public Applied change(String name, int partition, UnaryOperator<PartitionEdit> edit) {
         PartitionChanges changes = new PartitionChanges(image);
         changes.put(edit.apply(changes.edit(image.resource(name).orElseThrow().slotOf(partition))));
-        return append(Record.newBuilder().setPartitionChanges(changes.toRecord()).build());
+        return append(
+                Record.newBuilder().setPartitionChanges(changes.toRecord()).build());
     }
 
     public PartitionState at(String resource, int partition) {

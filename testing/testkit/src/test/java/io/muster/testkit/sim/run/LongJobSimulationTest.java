@@ -241,7 +241,8 @@ class LongJobSimulationTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aTurnEndsWithItsActionsIfTheBrokerReportsThat(boolean reports) {
-        FailurePolicy patient = FailurePolicy.newBuilder().setReleaseTimeoutMs(30_000).build();
+        FailurePolicy patient =
+                FailurePolicy.newBuilder().setReleaseTimeoutMs(30_000).build();
         SimSetup.Work work = new SimSetup.Work("jobs", 24, 1, StateKind.STATE_NONE, OwnershipMode.LEASED, patient);
         SimCluster cluster = withOneBroker(work, new PlantedBugs() {
             @Override
