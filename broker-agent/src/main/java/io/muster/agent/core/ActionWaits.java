@@ -76,7 +76,7 @@ final class ActionWaits {
         if (!replica.target().releases()
                 || !ownership.isInPlannedHandOver()
                 || !ownership.isActing()
-                || ownership.isUnwanted()) {
+                || ownership.wantsRelease()) {
             return Long.MIN_VALUE;
         }
         if (mayBeBalancing(replica)) {

@@ -56,7 +56,7 @@ public final class OwnershipHandle implements Ownership {
 
     private volatile boolean outlivesLease;
     private volatile @Nullable String givenUpFor;
-    private volatile boolean isUnwanted;
+    private volatile boolean wantsRelease;
     private final AtomicReference<@Nullable ReportedLoad> load = new AtomicReference<>();
     private volatile @Nullable ReadySetHandle readySet;
     private volatile @Nullable CheckpointHandle checkpoints;
@@ -191,15 +191,15 @@ public final class OwnershipHandle implements Ownership {
             givenUpFor = ApplicationText.line(reason);
             refuseActions();
             host.changed(this);
-        } else if (isInPlannedHandOver && !isUnwanted) {
-            isUnwanted = true;
+        } else if (isInPlannedHandOver && !wantsRelease) {
+            wantsRelease = true;
             host.changed(this);
         }
     }
 
     /** True if the application has called {@link #giveUp} after a planned hand-over had closed the guard. That is no failure. */
-    public boolean isUnwanted() {
-        return isUnwanted;
+    public boolean wantsRelease() {
+        return wantsRelease;
     }
 
     @Override
