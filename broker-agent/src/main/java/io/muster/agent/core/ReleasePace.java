@@ -5,24 +5,26 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Measures how many calls of {@code release} may be in progress at once. If they share a lock, each one waits for the earlier ones, and too many
+ * Measures how many calls of {@code release} may be in progress at once. If they share a lock, each one waits for the others, and too many
  * would exceed the release timeout. Not thread-safe.
  */
 final class ReleasePace {
     private static final int RESOURCES_MAX = 1_000;
 
-    /** @param earlier the calls that were in progress when it began */
-    private record Call(long beganNs, int earlier) {}
+    /** @param endedBefore the calls that had ended when it began */
+    private record Call(long beganNs, long endedBefore) {}
 
     private final Map<LocalReplica, Call> calls = new HashMap<>();
-    /** By resource id, the most that each earlier call can have added to the duration of the last one. */
+    /** By resource id, the longest that one call can have held a lock, judged by the last one and the calls that ended during it. */
     private final Map<Long, Long> costsNs = new HashMap<>();
+
+    private long endedCalls;
 
     /** @param isMeasured whether a call that begins now counts */
     void update(LocalReplica replica, boolean isMeasured, long nowNs) {
         if (replica.phase() == ReplicaPhase.RELEASING) {
             if (isMeasured) {
-                calls.putIfAbsent(replica, new Call(nowNs, calls.size()));
+                calls.putIfAbsent(replica, new Call(nowNs, endedCalls));
             }
             return;
         }
@@ -31,7 +33,8 @@ final class ReleasePace {
             if (costsNs.size() == RESOURCES_MAX) {
                 costsNs.clear();
             }
-            costsNs.put(replica.partition().resourceId(), (nowNs - ended.beganNs()) / Math.max(1, ended.earlier()));
+            long others = endedCalls++ - ended.endedBefore();
+            costsNs.put(replica.partition().resourceId(), (nowNs - ended.beganNs()) / Math.max(1, others));
         }
     }
 
