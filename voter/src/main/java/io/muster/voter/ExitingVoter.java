@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
  * on the other.
  */
 final class ExitingVoter {
-    /** How often a waiting voter asks the others. */
+    /** How often an exiting voter asks the others. */
     static final long ASK_MS = 500;
 
     private static final long ANSWER_VALID_NS = TimeUnit.MILLISECONDS.toNanos(3 * ASK_MS);
@@ -55,7 +55,7 @@ final class ExitingVoter {
             }
         }
         int majority = voters.size() / 2 + 1;
-        // A majority without a leader is electing one.
-        return voters.contains(self) && staying < majority && (knowsLeader || reachable >= majority);
+        // A majority without a leader is electing one, and the last leader may have died since its answer.
+        return voters.contains(self) && (knowsLeader ? staying < majority : reachable >= majority);
     }
 }

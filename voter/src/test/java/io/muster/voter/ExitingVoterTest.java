@@ -31,6 +31,14 @@ class ExitingVoterTest {
     }
 
     @Test
+    void itDoesNotRelyOnTheAnswerOfALeaderThatIsGone() {
+        voter.answered(2, 0);
+        voter.answered(3, 0);
+
+        assertThat(voter.sustainsQuorum(THREE, Set.of(1), false, 0)).isTrue();
+    }
+
+    @Test
     void aSoleVoterIsNeededAndARemovedOneIsNot() {
         assertThat(voter.sustainsQuorum(Set.of(1), Set.of(1), true, 0)).isTrue();
         assertThat(voter.sustainsQuorum(Set.of(2, 3), Set.of(), true, 0)).isFalse();
