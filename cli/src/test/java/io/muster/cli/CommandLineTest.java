@@ -163,7 +163,7 @@ class CommandLineTest {
         assertThat(at(controller.address(), "partitions", "release", "orders/3", "--dry-run")
                         .out()
                         .lines())
-                .containsExactly("Nothing was changed. Expected result:", "Released orders/3, dry run");
+                .containsExactly("Nothing was changed. Expected result: Released orders/3, dry run");
         assertThat(at(controller.address(), "partitions", "release", "orders").code())
                 .isEqualTo(ExitCodes.USAGE);
     }

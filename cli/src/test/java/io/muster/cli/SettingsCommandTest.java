@@ -62,7 +62,7 @@ class SettingsCommandTest extends ControllerCommandTest {
         Outcome outcome = muster("settings set a.b=1 c.d=x=y --reason night --dry-run");
 
         assertThat(outcome.code()).as(outcome.err()).isZero();
-        assertThat(outcome.out().lines()).containsExactly("Nothing was changed. Expected result:", "Done");
+        assertThat(outcome.out().lines()).containsExactly("Nothing was changed. Expected result: Done");
         SetSettingsRequest asked = controller.set.get(0);
         assertThat(asked.getChangesList())
                 .extracting(change -> change.getKey() + " " + change.getValue())

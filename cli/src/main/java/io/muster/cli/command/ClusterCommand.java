@@ -63,12 +63,13 @@ public abstract class ClusterCommand<T extends MessageOrBuilder> implements Call
             return Json.of(reply) + System.lineSeparator();
         }
         StringWriter text = new StringWriter();
-        if (spec.commandLine().getParseResult().matchedOptionValue(ChangeArguments.DRY_RUN, false)) {
-            // The controller words its reply as if it had made the change.
-            text.write(ForecastPrinter.HEADING + System.lineSeparator());
-        }
         print(reply, out.onto(text, options.output()));
-        return text.toString();
+        String printed = text.toString();
+        if (!spec.commandLine().getParseResult().matchedOptionValue(ChangeArguments.DRY_RUN, false)) {
+            return printed;
+        }
+        // The controller words its reply as if it had made the change, so a single sentence must not stand alone.
+        return ForecastPrinter.HEADING + (printed.lines().count() == 1 ? " " : System.lineSeparator()) + printed;
     }
 
     protected final ClusterOptions options() {
