@@ -22,6 +22,9 @@ final class ExitingVoter {
     private final int self;
     private final Map<Integer, Long> answeredNs = new ConcurrentHashMap<>();
 
+    /** When the quorum was last seen without a leader. The last leader may have died since an earlier answer. */
+    private volatile long leaderlessNs = Long.MIN_VALUE;
+
     ExitingVoter(int self) {
         this.self = self;
     }
@@ -45,17 +48,20 @@ final class ExitingVoter {
 
     /** True if there is a quorum, and the voters that are neither down nor exiting are no majority. */
     boolean sustainsQuorum(Set<Integer> voters, Set<Integer> exiting, boolean knowsLeader, long nowNs) {
+        if (!knowsLeader) {
+            leaderlessNs = nowNs;
+        }
         int reachable = 1;
         int staying = 0;
         for (int voter : voters) {
             Long atNs = answeredNs.get(voter);
             if (voter != self && atNs != null && nowNs - atNs < ANSWER_VALID_NS) {
                 reachable++;
-                staying += exiting.contains(voter) ? 0 : 1;
+                staying += exiting.contains(voter) || atNs <= leaderlessNs ? 0 : 1;
             }
         }
         int majority = voters.size() / 2 + 1;
-        // A majority without a leader is electing one, and the last leader may have died since its answer.
-        return voters.contains(self) && (knowsLeader ? staying < majority : reachable >= majority);
+        // A majority without a leader is electing one.
+        return voters.contains(self) && staying < majority && (knowsLeader || reachable >= majority);
     }
 }

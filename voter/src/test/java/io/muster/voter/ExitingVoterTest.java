@@ -35,7 +35,12 @@ class ExitingVoterTest {
         voter.answered(2, 0);
         voter.answered(3, 0);
 
-        assertThat(voter.sustainsQuorum(THREE, Set.of(1), false, 0)).isTrue();
+        assertThat(voter.sustainsQuorum(THREE, Set.of(1), false, 1)).isTrue();
+        voter.answered(2, 2);
+        assertThat(voter.sustainsQuorum(THREE, Set.of(1), true, 3)).isTrue();
+
+        voter.answered(3, 4);
+        assertThat(voter.sustainsQuorum(THREE, Set.of(1), true, 5)).isFalse();
     }
 
     @Test
