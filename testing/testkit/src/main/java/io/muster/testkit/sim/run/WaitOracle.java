@@ -47,6 +47,9 @@ final class WaitOracle {
 
     /** @param canCommit false while the controller's earlier decisions wait for the log */
     void check(GroundTruth world, MetadataImage image, DecisionContext context, boolean canCommit) {
+        if (cluster.decisionFaults().isDelaying()) {
+            return; // a move is truly queued behind the delayed piece, so this time does not count
+        }
         Map<Integer, Waiting> next = new HashMap<>();
         for (PartitionFacts facts : world.partitions()) {
             PartitionState state = facts.state;
