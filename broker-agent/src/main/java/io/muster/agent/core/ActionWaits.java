@@ -15,7 +15,8 @@ import java.util.function.Supplier;
 
 /**
  * Lets {@code release} follow the guarded actions of a planned hand-over, because it may close what they use. Balancing waits up to the
- * action limit. A stop or a drain waits only briefly, because {@code release} may be what ends a long action. Not thread-safe.
+ * action limit. A stop or a drain waits only briefly, because {@code release} may be what ends a long action. So does balancing,
+ * once it has seen that. Not thread-safe.
  *
  * <p>The image does not say why a partition was revoked, so a hand-over with running actions asks the controller with a heartbeat at once.
  * The heartbeats also say when the actions have ended, which ends the turn of an offer as far as {@link ReleasePace} allows.
@@ -39,6 +40,11 @@ final class ActionWaits {
     private final Set<LocalReplica> awaitedForBalance = new HashSet<>();
 
     private final Map<LocalReplica, ReleaseProgress> progress = new LinkedHashMap<>();
+    /** When a wait for balance has expired, until the actions have ended. */
+    private final Map<LocalReplica, Long> expiredNs = new HashMap<>();
+    /** The ids of the resources whose actions outlasted the last such wait, and ended as soon as {@code release} was called. */
+    private final Set<Long> endedByRelease = new HashSet<>();
+
     private boolean hasUnsent;
     private long sentNs;
     private long nextNs = Nanos.NEVER;
@@ -66,6 +72,9 @@ final class ActionWaits {
         }
         if (waiting.remove(replica) != null) {
             waited.put(replica, nowNs - sinceNs);
+            if (untilNs != Long.MIN_VALUE && mayBeBalancing(replica)) {
+                expiredNs.put(replica, nowNs);
+            }
         }
         return false;
     }
@@ -80,7 +89,9 @@ final class ActionWaits {
             return Long.MIN_VALUE;
         }
         if (mayBeBalancing(replica)) {
-            return grant.actionLimitNs();
+            return endedByRelease.contains(replica.partition().resourceId())
+                    ? sinceNs + SHORT_WAIT_NS
+                    : grant.actionLimitNs();
         }
         // The next owner of a token-fenced partition starts at the release timeout, so its release has no time to lose.
         boolean emptiesBroker = leaving.isAsked() || optional.isDraining(replica.partition());
@@ -115,7 +126,19 @@ final class ActionWaits {
         if (grant != null && replica.target().releases()) {
             updateProgress(replica, grant);
         }
+        if (!expiredNs.isEmpty() && (grant == null || grant.isDrained())) {
+            noteEndOfActions(replica, nowNs);
+        }
         pace.update(replica, !progress.isEmpty() && progress.containsKey(replica), nowNs);
+    }
+
+    private void noteEndOfActions(LocalReplica replica, long nowNs) {
+        Long releasedNs = expiredNs.remove(replica);
+        if (releasedNs != null && nowNs - releasedNs < SHORT_WAIT_NS) {
+            endedByRelease.add(replica.partition().resourceId());
+        } else if (releasedNs != null) {
+            endedByRelease.remove(replica.partition().resourceId());
+        }
     }
 
     private void updateProgress(LocalReplica replica, Grant grant) {

@@ -273,6 +273,25 @@ class AgentReleaseOrderTest {
         assertThat(rig.call().timeLeft()).isEqualTo(Duration.ofMillis(300));
     }
 
+    /** For example, writes wait for a guarded flush that the revoke has rejected, and {@code release} flushes the rest. */
+    @ParameterizedTest
+    @CsvSource({"10,500", "900,10000"})
+    void balancingWaitsOnlyBrieflyOnceReleaseHasEndedTheActions(long endsAfterMs, long nextWaitMs) {
+        beginAction(OwnershipMode.LEASED);
+        revoke(Cause.BALANCE);
+        assertReleaseAfter(10_000);
+        rig.passWithLease(endsAfterMs);
+        endAction();
+        rig.returnAll();
+        rig.apply(rig.log.change("orders", edit -> edit.releasing(NONE).leader(ME)));
+        rig.finishCalls();
+
+        action = rig.owned().hold();
+        revoke(Cause.BALANCE);
+
+        assertReleaseAfter(nextWaitMs);
+    }
+
     @Test
     void aReleaseThatHangsAfterTheWaitKeepsItsDeadline() {
         beginAction(OwnershipMode.LEASED);
