@@ -1,6 +1,9 @@
 package io.muster.it.matrix.compare;
 
 import io.muster.it.matrix.Measure;
+import io.muster.text.SavedText;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -33,6 +36,11 @@ final class Accepted {
                 throw new IllegalArgumentException("Line " + (i + 1) + " of " + FILE + ": " + e.getMessage(), e);
             }
         }
+    }
+
+    static Accepted read(Path file, String commit) throws IOException {
+        return new Accepted(
+                SavedText.decodeLeniently(SavedText.bytes(file)).lines().toList(), commit);
     }
 
     private void add(String[] fields, String commit) {

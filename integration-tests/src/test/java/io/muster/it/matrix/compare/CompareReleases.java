@@ -64,7 +64,7 @@ public final class CompareReleases implements Callable<Integer> {
         List<Experiment> experiments = select(cells);
         EarlierVersion base = release(earlier);
         EarlierVersion next = later == null ? null : release(later);
-        Accepted accepted = new Accepted(Files.readAllLines(Path.of(Accepted.FILE)), base.commit());
+        Accepted accepted = Accepted.read(Path.of(Accepted.FILE), base.commit());
         FileTree.delete(Files.createDirectories(WORK));
         Distribution was = cached(base);
         Distribution now = next == null ? thisBuild() : next == base ? was : cached(next);

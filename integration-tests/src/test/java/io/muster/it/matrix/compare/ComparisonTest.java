@@ -180,6 +180,15 @@ class ComparisonTest {
     }
 
     @Test
+    void anAcceptedFileSavedOnWindowsReadsTheSame(@TempDir Path dir) throws IOException {
+        Difference closed = new Difference("JOIN", "closes-store", Measure.RELEASED_UNDER_ACTIONS, 0, 8, "");
+        Path file = Files.writeString(
+                dir.resolve("accepted.txt"), "\uFEFF# a reason\r\n6c4ffe96 JOIN/.* RELEASED_UNDER_ACTIONS any\r\n");
+
+        assertThat(Accepted.read(file, "6c4ffe96").covers(closed)).isTrue();
+    }
+
+    @Test
     void unknownNamesAreRejected() {
         Comparison comparison = new Comparison(overlaps(0), overlaps(1), new Accepted(List.of(), RELEASE));
 
