@@ -1,11 +1,11 @@
 package io.muster.controller.observed;
 
+import static io.muster.controller.placement.RecentFailures.mayMoveForRetry;
 import static io.muster.metadata.image.PartitionState.NONE;
 
 import io.muster.controller.placement.BrokerIndex;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
-import io.muster.metadata.image.resource.Affinity;
 import io.muster.rpc.v1.NeverServed;
 import io.muster.rpc.v1.NeverServed.Stage;
 import io.muster.rpc.v1.PartitionStatus.Service;
@@ -58,7 +58,7 @@ final class FirstLeadRetries {
         Optional<PartitionState> inProgress = own.stream()
                 .filter(state -> state.leader() == id
                         || (state.isHandingOver() && state.target() == id)
-                        || (state.isAdding(id) && mayMove(image, state)))
+                        || (state.isAdding(id) && mayMoveForRetry(image, state)))
                 .findFirst();
         boolean isDue = resource.getStage() == Stage.SERVED_ELSEWHERE
                 || brokers.recentFailures().admitsOptionalWork(id);
@@ -70,7 +70,8 @@ final class FirstLeadRetries {
                 .findFirst()
                 .or(() -> resource.getFailedEpochsMap().keySet().stream()
                         .flatMap(number -> image.partition(resource.getResourceId(), number).stream())
-                        .filter(state -> !state.hasReplica(id) && isFree(observation, state) && mayMove(image, state))
+                        .filter(state ->
+                                !state.hasReplica(id) && isFree(observation, state) && mayMoveForRetry(image, state))
                         .findFirst());
     }
 
@@ -79,12 +80,5 @@ final class FirstLeadRetries {
                 && !state.isMoving()
                 && observation.service(state) == Service.SERVED
                 && observation.image().suspect(state.slot()).isEmpty();
-    }
-
-    /** Any other move would copy data, or break an affinity or a pin, so it is left to balance. */
-    private static boolean mayMove(MetadataImage image, PartitionState state) {
-        return !state.resource().isDurable()
-                && state.resource().affinity().equals(Affinity.FREE)
-                && !image.sets().isPinned(state.slot());
     }
 }

@@ -1,6 +1,8 @@
 package io.muster.controller.placement;
 
+import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.resource.Affinity;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -84,6 +86,13 @@ public record RecentFailures(
 
     public Trust trust(int broker) {
         return trust.isEmpty() ? Trust.FULL : trust.getOrDefault(broker, Trust.FULL);
+    }
+
+    /** Any other move would copy data, or break an affinity or a pin, so it is left to balance. */
+    public static boolean mayMoveForRetry(MetadataImage image, PartitionState state) {
+        return !state.resource().isDurable()
+                && state.resource().affinity().equals(Affinity.FREE)
+                && !image.sets().isPinned(state.slot());
     }
 
     /** The broker that is tried again with the partition, or {@link PartitionState#NONE}. */

@@ -241,6 +241,7 @@ final class BalanceRound implements ClusterPlan.Proposals {
             returns.start(state, budget);
         } else if (state.leader() != NONE
                 && !state.isMoving()
+                && RecentFailures.mayMoveForRetry(image, state) // the broker may have had a replica when it was chosen
                 && brokers.mayHost(brokers.indexOf(broker), state.resource())) {
             retrySource(state, broker).ifPresent(source -> move(slot, source, broker));
         }

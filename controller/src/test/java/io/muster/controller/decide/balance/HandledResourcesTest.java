@@ -310,6 +310,30 @@ class HandledResourcesTest {
         assertThat(decider.partition("orders", 0).leader()).isEqualTo(2);
     }
 
+    /** The broker led the partition when the retry was chosen, and the partition has followed its anchor since. */
+    @Test
+    void aRetryDoesNotTakeAPartitionFromItsAnchor() {
+        join(1, ALL);
+        create("orders", 1, 1, StateKind.STATE_NONE);
+        decider.run(new CreateResource(CreateResourceRequest.newBuilder()
+                .setName("index")
+                .setPartitions(1)
+                .setReplicas(1)
+                .setColocateWith("orders")
+                .build()));
+        decider.settle();
+        join(2, ALL);
+        Map<Integer, Integer> retry = Map.of(decider.partition("index", 0).slot(), 2);
+        decider.reports(
+                Evidence.assuming(
+                        new RecentFailures(1, Map.of(), Map.of(), Map.of(), Map.of(), Set.of(), Set.of(), retry)),
+                CopyReports.ASSUMED);
+
+        decider.balance();
+
+        assertThat(decider.partition("index", 0).hasReplica(2)).isFalse();
+    }
+
     @Test
     void aDrainEndsAlthoughTheMinimumCountsAReplicaThatCannotCatchUp() {
         join(1, ALL);
