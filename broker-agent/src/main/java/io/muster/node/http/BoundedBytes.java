@@ -26,9 +26,9 @@ final class BoundedBytes extends ByteArrayOutputStream {
         super.write(bytes, from, length);
     }
 
-    /** The page, in a direct buffer: connections share it without copies. */
+    /** The page, which connections share. */
     synchronized ByteBuf toBuffer() {
-        return Unpooled.directBuffer(Math.max(1, count)).writeBytes(buf, 0, count);
+        return Unpooled.buffer(Math.max(1, count)).writeBytes(buf, 0, count);
     }
 
     private void check(int more) {

@@ -15,6 +15,7 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
+import io.muster.client.transport.HeapBuffers;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.net.HostPort;
@@ -137,11 +138,15 @@ public final class HttpEndpoint implements AutoCloseable {
                 .group(loop)
                 .channel(NioServerSocketChannel.class)
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)
+                .option(ChannelOption.ALLOCATOR, HeapBuffers.ALLOCATOR)
+                .childOption(ChannelOption.ALLOCATOR, HeapBuffers.ALLOCATOR)
                 .childHandler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel channel) {
                         tls.ifPresent(context -> secure(channel, context));
-                        channel.pipeline()
+                        HeapBuffers.readingToHeap(channel)
+                                .pipeline()
+                                .addLast(new SlicedWrites())
                                 .addLast(new HttpServerCodec(decoding))
                                 .addLast(new HttpConnection(limits, visitors, metrics, health, routes, site));
                     }

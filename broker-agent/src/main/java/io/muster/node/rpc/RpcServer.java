@@ -9,6 +9,7 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
+import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
 import io.grpc.netty.shaded.io.netty.channel.group.ChannelGroup;
 import io.grpc.netty.shaded.io.netty.channel.group.DefaultChannelGroup;
@@ -16,6 +17,7 @@ import io.grpc.netty.shaded.io.netty.util.concurrent.FutureListener;
 import io.grpc.netty.shaded.io.netty.util.concurrent.ImmediateEventExecutor;
 import io.muster.client.transport.Channels;
 import io.muster.client.transport.EventLoops;
+import io.muster.client.transport.HeapBuffers;
 import io.muster.client.transport.MessageLimits;
 import io.muster.client.transport.SocketPair;
 import io.muster.error.ErrorCode;
@@ -88,6 +90,7 @@ public final class RpcServer implements AutoCloseable {
                 .bossEventLoopGroup(loops.group())
                 .workerEventLoopGroup(loops.group())
                 .channelFactory(this::listener)
+                .withChildOption(ChannelOption.ALLOCATOR, HeapBuffers.ALLOCATOR)
                 .maxConcurrentCallsPerConnection(ServerLimits.CALLS_PER_CONNECTION_MAX)
                 .flowControlWindow(ServerLimits.WINDOW_BYTES)
                 .maxInboundMessageSize(MessageLimits.REQUEST_BYTES_MAX)
@@ -127,10 +130,9 @@ public final class RpcServer implements AutoCloseable {
                         new ChannelInboundHandlerAdapter() {
                             @Override
                             public void channelRead(ChannelHandlerContext context, Object message) {
-                                context.fireChannelRead(message);
-                                if (message instanceof Channel connection) {
-                                    connections.add(connection);
-                                }
+                                Channel connection = HeapBuffers.readingToHeap((Channel) message);
+                                context.fireChannelRead(connection);
+                                connections.add(connection);
                             }
                         });
         listeners.add(made);

@@ -13,7 +13,9 @@ import java.util.concurrent.TimeUnit;
 public final class SharedThreads {
     private static final ClassLoader LOADER = SharedThreads.class.getClassLoader();
 
-    private static final int PROCESSORS = Math.max(2, Runtime.getRuntime().availableProcessors());
+    /** The processors that a pool of Muster may keep busy. A larger machine belongs to the application. */
+    public static final int PROCESSORS =
+            Math.max(2, Math.min(8, Runtime.getRuntime().availableProcessors()));
 
     /** The pause before a task is started again after the system has refused a thread. */
     private static final long RETRY_MS = 100;
@@ -25,7 +27,7 @@ public final class SharedThreads {
     public static final Executor BLOCKING = Threads.elastic(task -> shared(Threads.daemon("muster-task", task)));
 
     /**
-     * For computation, with one thread for each processor. Tasks start in order of arrival. A task that waits must use {@link
+     * For computation, with one thread for each of {@link #PROCESSORS}. Tasks start in order of arrival. A task that waits must use {@link
      * ForkJoinPool#managedBlock}.
      */
     public static final Executor COMPUTE = inOrderOfArrival(new ForkJoinPool(
@@ -61,6 +63,11 @@ public final class SharedThreads {
     /** Repeats a task on the timer's own thread, which also keeps sessions alive. The task must neither block nor throw. */
     public static Future<?> tickEvery(long periodMs, Runnable quick) {
         return TIMER.scheduleWithFixedDelay(quick, periodMs, periodMs, TimeUnit.MILLISECONDS);
+    }
+
+    /** An alarm on the timer's own thread. The task must not block. */
+    public static Alarm alarm(String name, Runnable quick) {
+        return new Alarm(TIMER, name, quick);
     }
 
     /** Runs a task once after a delay. The task may block. Cancelling has no effect once the task is due. */

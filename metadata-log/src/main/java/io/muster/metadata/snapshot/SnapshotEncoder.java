@@ -6,6 +6,7 @@ import io.muster.log.v1.SnapshotFooter;
 import io.muster.metadata.image.ImageWriter;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.record.DownConverter;
+import io.muster.net.DirectMemory;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -66,6 +67,8 @@ final class SnapshotEncoder {
 
     private void raw(byte[] bytes) throws IOException {
         crc.update(bytes);
-        out.write(bytes);
+        for (int at = 0; at < bytes.length; at += DirectMemory.IO_BYTES_MAX) {
+            out.write(bytes, at, Math.min(DirectMemory.IO_BYTES_MAX, bytes.length - at));
+        }
     }
 }

@@ -9,6 +9,7 @@ import io.muster.log.v1.SnapshotHeader;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.storage.DurableFiles;
 import io.muster.metadata.storage.FileModes;
+import io.muster.net.DirectMemory;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -26,7 +27,7 @@ import java.util.zip.CRC32C;
  * Stateless.
  */
 public final class SnapshotFile {
-    private static final int BUFFER_BYTES = 1 << 18;
+    private static final int BUFFER_BYTES = DirectMemory.IO_BYTES_MAX;
     private static final String ADVICE =
             "delete it if an older snapshot and the log since then exist, or restore the directory from a backup";
 

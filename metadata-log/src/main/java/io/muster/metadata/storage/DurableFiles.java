@@ -1,5 +1,6 @@
 package io.muster.metadata.storage;
 
+import io.muster.net.DirectMemory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -22,9 +23,8 @@ public final class DurableFiles {
         Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
         try (FileChannel out = FileChannel.open(
                 temporary, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
-            ByteBuffer rest = ByteBuffer.wrap(bytes);
-            while (rest.hasRemaining()) {
-                out.write(rest);
+            for (int at = 0; at < bytes.length; ) {
+                at += out.write(ByteBuffer.wrap(bytes, at, Math.min(DirectMemory.IO_BYTES_MAX, bytes.length - at)));
             }
             out.force(true);
         }

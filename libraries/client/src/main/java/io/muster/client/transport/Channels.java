@@ -3,6 +3,7 @@ package io.muster.client.transport;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.muster.net.HostPort;
 import io.muster.security.Identity;
 import io.muster.security.TransportSecurity;
@@ -99,6 +100,7 @@ public interface Channels {
             public ManagedChannelBuilder<?> to(String endpoint) {
                 return NettyChannelBuilder.forTarget(
                                 NodeNameResolver.target(endpoint), InsecureChannelCredentials.create())
+                        .withOption(ChannelOption.ALLOCATOR, HeapBuffers.ALLOCATOR)
                         .disableRetry();
             }
 
@@ -106,6 +108,7 @@ public interface Channels {
             public ManagedChannelBuilder<?> to(InetAddress address, int port) {
                 return NettyChannelBuilder.forAddress(
                                 new InetSocketAddress(address, port), InsecureChannelCredentials.create())
+                        .withOption(ChannelOption.ALLOCATOR, HeapBuffers.ALLOCATOR)
                         .disableRetry();
             }
         };

@@ -22,6 +22,7 @@ import io.muster.task.Threads;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -92,16 +93,20 @@ public final class EventLoops implements AutoCloseable {
         return new EventLoops(shared);
     }
 
-    /** Loops for a listener that serves a whole cluster, one for each processor. */
+    /** Loops for a listener that serves a whole cluster, one for each of {@link SharedThreads#PROCESSORS}. */
     public static synchronized EventLoops dedicated() {
-        EventLoopGroup loops =
-                Group.loops(Math.max(SHARED_THREADS, Runtime.getRuntime().availableProcessors()), "muster-rpc-io-");
+        EventLoopGroup loops = Group.loops(SharedThreads.PROCESSORS, "muster-rpc-io-");
         return new EventLoops(new Group(loops, loops));
     }
 
     /** The loops; valid until this is closed. */
     public EventLoopGroup group() {
         return group.loops;
+    }
+
+    /** One of the loops for lease renewals. */
+    public Executor leaseLoop() {
+        return group.leaseLoops.next();
     }
 
     /** Every loop, including those for leases. */
@@ -123,7 +128,8 @@ public final class EventLoops implements AutoCloseable {
     private static ManagedChannelBuilder<?> hosted(ManagedChannelBuilder<?> builder, EventLoopGroup loops) {
         if (builder instanceof NettyChannelBuilder netty) {
             netty.eventLoopGroup(loops)
-                    .channelType(EPOLL ? EpollSocketChannel.class : NioSocketChannel.class)
+                    .channelFactory(
+                            () -> HeapBuffers.readingToHeap(EPOLL ? new EpollSocketChannel() : new NioSocketChannel()))
                     .executor(SharedThreads.BLOCKING)
                     .offloadExecutor(SharedThreads.BLOCKING)
                     .flowControlWindow(NettyChannelBuilder.DEFAULT_FLOW_CONTROL_WINDOW);

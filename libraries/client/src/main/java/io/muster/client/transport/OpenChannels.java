@@ -89,7 +89,7 @@ public final class OpenChannels implements AutoCloseable {
                 .intercept(new TimeoutWatch(() -> timedOut(address)));
         if (builder instanceof NettyChannelBuilder netty) {
             netty.eventLoopGroup(loop)
-                    .channelType(NioSocketChannel.class)
+                    .channelFactory(() -> HeapBuffers.readingToHeap(new NioSocketChannel()))
                     .keepAliveTime(Channels.KEEP_ALIVE_S, TimeUnit.SECONDS)
                     .keepAliveTimeout(Channels.KEEP_ALIVE_TIMEOUT_S, TimeUnit.SECONDS);
         }

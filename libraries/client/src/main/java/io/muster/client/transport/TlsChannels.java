@@ -5,6 +5,7 @@ import io.grpc.ManagedChannelBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettySslContextChannelCredentials;
+import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
 import io.muster.security.Identity;
@@ -45,6 +46,7 @@ final class TlsChannels implements Channels {
     @Override
     public ManagedChannelBuilder<?> to(String endpoint) {
         return NettyChannelBuilder.forTarget(NodeNameResolver.target(endpoint), credentials)
+                .withOption(ChannelOption.ALLOCATOR, HeapBuffers.ALLOCATOR)
                 .disableRetry();
     }
 
@@ -52,6 +54,7 @@ final class TlsChannels implements Channels {
     public ManagedChannelBuilder<?> to(InetAddress address, int port) {
         // An address that was looked up remembers its host name, and that is the name that the certificate must have.
         return NettyChannelBuilder.forAddress(new InetSocketAddress(address, port), credentials)
+                .withOption(ChannelOption.ALLOCATOR, HeapBuffers.ALLOCATOR)
                 .disableRetry();
     }
 }

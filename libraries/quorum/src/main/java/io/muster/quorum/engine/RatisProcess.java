@@ -1,7 +1,10 @@
 package io.muster.quorum.engine;
 
+import io.muster.error.ErrorCode;
+import io.muster.error.MusterException;
 import io.muster.logging.SafeLogger;
 import java.util.List;
+import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
 import org.apache.ratis.thirdparty.io.grpc.InternalConfigurator;
 import org.apache.ratis.thirdparty.io.grpc.InternalConfiguratorRegistry;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannelBuilder;
@@ -20,7 +23,7 @@ public final class RatisProcess {
 
     private RatisProcess() {}
 
-    /** Ratis's channels cannot be configured, so this applies to all later channels of its private copy of gRPC. */
+    /** Ratis's channels cannot be configured, so this applies to all later channels of its copy of gRPC. They act only on calls between voters. */
     static synchronized void interceptChannels() {
         if (isIntercepted) {
             return;
@@ -30,13 +33,27 @@ public final class RatisProcess {
             InternalConfiguratorRegistry.setConfigurators(List.of(new InternalConfigurator() {
                 @Override
                 public void configureChannelBuilder(ManagedChannelBuilder<?> builder) {
-                    builder.intercept(new ReplyFilter());
+                    builder.intercept(new ReplyFilter(), new SnapshotChunks());
                 }
             }));
         } catch (IllegalStateException taken) {
             LOG.warn("The application has already configured Ratis's shaded gRPC, so "
                     + "serialized Java objects in replies between voters are not filtered. Start the JVM with -Djdk.serialFilter"
                     + " to restrict them.");
+        }
+    }
+
+    /** @throws MusterException FAILED_PRECONDITION if the JVM denies the memory access that Ratis's own copy of protobuf needs */
+    static void checkUsable() {
+        try {
+            var unused = CodedOutputStream.computeTagSize(1);
+        } catch (LinkageError e) {
+            throw new MusterException(
+                    ErrorCode.FAILED_PRECONDITION,
+                    "The protobuf inside Apache Ratis cannot run in this JVM. If the JVM has"
+                            + " --sun-misc-unsafe-memory-access=deny, change that to 'allow', or replace muster-voter with"
+                            + " muster-embedded, which runs with either.",
+                    e);
         }
     }
 

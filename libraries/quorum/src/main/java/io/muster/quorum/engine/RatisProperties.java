@@ -25,7 +25,13 @@ final class RatisProperties {
     private static final SizeInBytes PREALLOCATED_BYTES = SizeInBytes.valueOf(256L << 10);
 
     private static final SizeInBytes MESSAGE_BYTES = SizeInBytes.valueOf(16L << 20);
-    private static final SizeInBytes SNAPSHOT_CHUNK_BYTES = SizeInBytes.valueOf(4L << 20);
+
+    /** Direct memory, and the least that Ratis accepts: the largest entry with its length and checksum. The default is twice that. */
+    private static final SizeInBytes WRITE_BUFFER_BYTES = SizeInBytes.valueOf(APPEND_BYTES.getSize() + 8);
+
+    /** Each thread that reads or writes a chunk keeps direct memory of this size. Eight chunks are in flight, which fills gRPC's window. */
+    private static final SizeInBytes SNAPSHOT_CHUNK_BYTES = SizeInBytes.valueOf(128L << 10);
+
     private static final int FIRST_ELECTION_MIN_MS = 150;
     private static final int FIRST_ELECTION_MAX_MS = 300;
 
@@ -97,6 +103,7 @@ final class RatisProperties {
         RaftServerConfigKeys.Log.setPreallocatedSize(p, PREALLOCATED_BYTES);
         RaftServerConfigKeys.Log.setSegmentCacheNumMax(p, 3);
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(p, APPEND_BYTES);
+        RaftServerConfigKeys.Log.setWriteBufferSize(p, WRITE_BUFFER_BYTES);
         // The default backs off to 5 s, which delays a returning voter. Only the first retries are immediate, because
         // those to a dead leader compete with its successor's first decisions.
         RaftServerConfigKeys.Log.Appender.setRetryPolicy(p, "1ms,4, 50ms,2, 200ms,1000000");

@@ -3,6 +3,7 @@ package io.muster.quorum.engine;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.metadata.storage.StorageDirectory;
+import io.muster.net.DirectMemory;
 import io.muster.quorum.QuorumSettings;
 import io.muster.quorum.files.DiskFailure;
 import io.muster.quorum.files.WayBack;
@@ -26,6 +27,13 @@ final class StartFailure {
                         "The quorum listener cannot bind to port " + settings.bindPort() + " (" + cause.getMessage()
                                 + "). Another process uses the port, or the address does not belong to this host. "
                                 + "Correct quorum.listener.",
+                        error);
+            }
+            if (DirectMemory.isExhausted(cause)) {
+                return new MusterException(
+                        ErrorCode.FAILED_PRECONDITION,
+                        "This voter has too little direct memory to start (" + cause.getMessage() + "). "
+                                + DirectMemory.ADVICE,
                         error);
             }
             String text = String.valueOf(cause.getMessage());

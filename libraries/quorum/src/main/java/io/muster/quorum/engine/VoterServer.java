@@ -10,6 +10,7 @@ import io.muster.quorum.leadership.CommitTeller;
 import io.muster.quorum.leadership.PeerTraffic;
 import io.muster.quorum.wire.PeerChannels;
 import io.muster.quorum.wire.QuorumMembers;
+import io.muster.quorum.wire.RaftLoops;
 import io.muster.quorum.wire.RatisIds;
 import io.muster.security.TransportSecurity;
 import io.muster.task.SharedThreads;
@@ -36,6 +37,7 @@ final class VoterServer implements AutoCloseable {
     private static final SafeLogger LOG = SafeLogger.of(VoterServer.class);
 
     private final RaftServer server;
+    private final RaftLoops loops;
     private final RaftGroupId groupId;
     private final QuorumMembers members;
     private final Runnable endRedialling;
@@ -46,6 +48,7 @@ final class VoterServer implements AutoCloseable {
 
     private VoterServer(
             RaftServer server,
+            RaftLoops loops,
             RaftGroupId groupId,
             QuorumMembers members,
             TransportSecurity security,
@@ -56,6 +59,7 @@ final class VoterServer implements AutoCloseable {
         this.own = own;
         this.guard = guard;
         this.server = server;
+        this.loops = loops;
         this.groupId = groupId;
         this.members = members;
         this.endRedialling = security.identity()
@@ -101,7 +105,9 @@ final class VoterServer implements AutoCloseable {
         teller.giveTo(parameters);
         RaftProperties properties = RatisProperties.of(settings, storage.raftDirectory());
         RaftConfigKeys.Rpc.setType(properties, new CommitTeller.Transport());
-        RaftServer server = RaftServer.newBuilder()
+        var loops = new RaftLoops();
+        loops.giveTo(parameters);
+        RaftServer.Builder server = RaftServer.newBuilder()
                 .setServerId(self)
                 .setGroup(group)
                 // this option formats an empty directory; the alternative would delete the contents of a full one
@@ -111,9 +117,13 @@ final class VoterServer implements AutoCloseable {
                     return machine;
                 })
                 .setProperties(properties)
-                .setParameters(parameters)
-                .build();
-        return new VoterServer(server, group.getGroupId(), members, security, rules, own, guard);
+                .setParameters(parameters);
+        try {
+            return new VoterServer(server.build(), loops, group.getGroupId(), members, security, rules, own, guard);
+        } catch (Throwable e) {
+            var unused = loops.shutdownGracefully();
+            throw e;
+        }
     }
 
     /** Starts taking part in the quorum. */
@@ -155,6 +165,7 @@ final class VoterServer implements AutoCloseable {
             LOG.debug("The quorum did not close cleanly", e);
         } finally {
             closed.countDown();
+            var unused = loops.shutdownGracefully(); // Ratis does that only if it has started
         }
     }
 }

@@ -2,6 +2,7 @@ package io.muster.quorum.files;
 
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
+import io.muster.net.DirectMemory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -146,8 +147,11 @@ final class LogSegmentReader {
 
     private static byte[] readAll(FileChannel channel) throws IOException {
         ByteBuffer buffer = ByteBuffer.allocate(Math.toIntExact(channel.size()));
-        while (buffer.hasRemaining() && channel.read(buffer, buffer.position()) >= 0) {
-            // goes on
+        while (buffer.position() < buffer.capacity()) {
+            buffer.limit((int) Math.min(buffer.capacity(), (long) buffer.position() + DirectMemory.IO_BYTES_MAX));
+            if (channel.read(buffer, buffer.position()) < 0) {
+                break;
+            }
         }
         return buffer.position() == buffer.capacity()
                 ? buffer.array()

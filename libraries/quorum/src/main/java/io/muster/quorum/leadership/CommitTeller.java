@@ -1,5 +1,6 @@
 package io.muster.quorum.leadership;
 
+import io.muster.quorum.wire.RaftLoops;
 import io.muster.quorum.wire.RatisReflection;
 import java.lang.reflect.Field;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.function.Supplier;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcFactory;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
+import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.rpc.RpcFactory;
@@ -87,7 +89,7 @@ public final class CommitTeller {
         parameters.put(CommitTeller.class.getName(), this, CommitTeller.class);
     }
 
-    /** Ratis's gRPC transport with another appender for leaders. Ratis creates it by class name. */
+    /** Ratis's gRPC transport on {@link RaftLoops}, with another appender for leaders. Ratis creates it by class name. */
     public static final class Transport implements RpcType {
         public Transport() {}
 
@@ -103,11 +105,18 @@ public final class CommitTeller {
     }
 
     private static final class Factory extends GrpcFactory {
+        private final Parameters parameters;
         private final CommitTeller teller;
 
         Factory(Parameters parameters, CommitTeller teller) {
             super(parameters);
+            this.parameters = parameters;
             this.teller = teller;
+        }
+
+        @Override
+        public GrpcServices newRaftServerRpc(RaftServer server) {
+            return RaftLoops.newServerRpc(server, parameters);
         }
 
         @Override

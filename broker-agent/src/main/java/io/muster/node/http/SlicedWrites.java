@@ -1,0 +1,24 @@
+package io.muster.node.http;
+
+import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBufInputStream;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.ChannelPromise;
+import io.grpc.netty.shaded.io.netty.handler.stream.ChunkedStream;
+import io.grpc.netty.shaded.io.netty.handler.stream.ChunkedWriteHandler;
+import io.muster.net.DirectMemory;
+
+/** Writes a large response in slices, as the client reads it. Netty would copy all of it to direct memory at once. */
+final class SlicedWrites extends ChunkedWriteHandler {
+    private static final int SLICE_BYTES = DirectMemory.IO_BYTES_MAX / 2;
+
+    @Override
+    public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) throws Exception {
+        super.write(
+                context,
+                message instanceof ByteBuf bytes && bytes.readableBytes() > SLICE_BYTES
+                        ? new ChunkedStream(new ByteBufInputStream(bytes, true), SLICE_BYTES)
+                        : message,
+                promise);
+    }
+}

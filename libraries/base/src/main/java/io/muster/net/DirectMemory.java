@@ -1,0 +1,35 @@
+package io.muster.net;
+
+import io.muster.logging.SafeLogger;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Reports that the JVM's direct memory is exhausted. Netty and gRPC only close the connection that needed it. Thread-safe. */
+public final class DirectMemory {
+    /** What an operator should do about it. */
+    public static final String ADVICE = "Raise -XX:MaxDirectMemorySize; see docs/sizing.md#memory-outside-the-heap.";
+
+    /** The JDK copies each read or write of a file or socket through direct memory of that size, and keeps that for the thread. */
+    public static final int IO_BYTES_MAX = 64 << 10;
+
+    private static final SafeLogger LOG = SafeLogger.of(DirectMemory.class);
+    private static final long LOG_INTERVAL_NS = TimeUnit.SECONDS.toNanos(10);
+    private static final AtomicLong loggedNs = new AtomicLong(System.nanoTime() - LOG_INTERVAL_NS);
+
+    private DirectMemory() {}
+
+    /** Whether the JDK or Netty has thrown this for a lack of direct memory. Only the text distinguishes that from a full heap. */
+    public static boolean isExhausted(Throwable error) {
+        return error instanceof OutOfMemoryError
+                && String.valueOf(error.getMessage()).contains("irect");
+    }
+
+    /** Logs a failed allocation for a connection, at most once in ten seconds. */
+    public static void logFailure(OutOfMemoryError error) {
+        long nowNs = System.nanoTime();
+        long lastNs = loggedNs.get();
+        if (nowNs - lastNs >= LOG_INTERVAL_NS && loggedNs.compareAndSet(lastNs, nowNs)) {
+            LOG.error("A connection failed for lack of direct memory ({}). {}", error.getMessage(), ADVICE);
+        }
+    }
+}

@@ -1,0 +1,73 @@
+package io.muster.client.transport;
+
+import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
+import io.grpc.netty.shaded.io.netty.buffer.PooledByteBufAllocator;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
+import io.muster.net.DirectMemory;
+import java.util.concurrent.Executor;
+
+/**
+ * Keeps messages on the heap. Only the bytes on their way into or out of a socket are in direct memory, so its use depends neither on the
+ * size of a message nor on the number of processors. Thread-safe.
+ */
+public final class HeapBuffers {
+    /** For each connection and listener. */
+    public static final ByteBufAllocator ALLOCATOR = new Allocator();
+
+    private static final ChannelHandler COPY = new CopyToHeap();
+
+    private HeapBuffers() {}
+
+    /** Allocates the first buffer on {@code thread}. Netty then initializes the JDK's flight recorder, which would delay the first connection. */
+    public static void prepare(Executor thread) {
+        thread.execute(() -> ALLOCATOR.directBuffer(1).release());
+    }
+
+    /** Makes a new connection copy what it reads, because gRPC holds on to those buffers until a message is complete. */
+    public static <C extends Channel> C readingToHeap(C connection) {
+        connection.pipeline().addFirst(COPY);
+        return connection;
+    }
+
+    /** Heap buffers are not pooled. All event loops share one arena of direct memory, which grows in chunks of 256 KiB. */
+    private static final class Allocator extends PooledByteBufAllocator {
+        private static final int PAGE_BYTES = 8192;
+        private static final int CHUNK_ORDER = 5;
+
+        Allocator() {
+            super(false, 0, 1, PAGE_BYTES, CHUNK_ORDER, 0, 0, false);
+        }
+
+        @Override
+        protected ByteBuf newDirectBuffer(int initialCapacity, int maxCapacity) {
+            try {
+                return super.newDirectBuffer(initialCapacity, maxCapacity);
+            } catch (OutOfMemoryError e) {
+                DirectMemory.logFailure(e);
+                throw e;
+            }
+        }
+    }
+
+    @ChannelHandler.Sharable
+    private static final class CopyToHeap extends ChannelInboundHandlerAdapter {
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object message) {
+            if (!(message instanceof ByteBuf bytes) || !bytes.isDirect()) {
+                context.fireChannelRead(message);
+                return;
+            }
+            ByteBuf copy;
+            try {
+                copy = ALLOCATOR.heapBuffer(bytes.readableBytes()).writeBytes(bytes);
+            } finally {
+                bytes.release();
+            }
+            context.fireChannelRead(copy);
+        }
+    }
+}

@@ -1,0 +1,23 @@
+package io.muster.client.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.channel.embedded.EmbeddedChannel;
+import org.junit.jupiter.api.Test;
+
+class HeapBuffersTest {
+    @Test
+    void whatAConnectionReadsLeavesDirectMemoryAtOnce() {
+        EmbeddedChannel connection = HeapBuffers.readingToHeap(new EmbeddedChannel());
+        ByteBuf read = HeapBuffers.ALLOCATOR.directBuffer().writeLong(42);
+
+        connection.writeInbound(read);
+
+        ByteBuf passed = connection.readInbound();
+        assertThat(passed.isDirect()).isFalse();
+        assertThat(passed.readLong()).isEqualTo(42);
+        assertThat(read.refCnt()).isZero();
+        assertThat(HeapBuffers.ALLOCATOR.buffer().isDirect()).isFalse();
+    }
+}
