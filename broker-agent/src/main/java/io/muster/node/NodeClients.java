@@ -1,5 +1,7 @@
 package io.muster.node;
 
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
 import io.muster.agent.Workload;
 import io.muster.agent.core.port.AgentListener;
 import io.muster.agent.core.port.AgentListeners;
@@ -10,6 +12,8 @@ import io.muster.agent.work.LeadMarks;
 import io.muster.client.feed.Feed;
 import io.muster.client.feed.FeedClient;
 import io.muster.client.feed.FeedListener;
+import io.muster.client.transport.DirectChannel;
+import io.muster.client.transport.EventLoops;
 import io.muster.client.transport.SeverableChannels;
 import io.muster.metadata.storage.StorageDirectory;
 import io.muster.net.HostPort;
@@ -20,7 +24,12 @@ import io.muster.rpc.v1.WatchRequest;
 import org.jspecify.annotations.Nullable;
 
 /** Creates the components of a node that are clients of the voters. */
-record NodeClients(NodeConfig config, StorageDirectory storage, SeverableChannels channels, NodeResources resources) {
+record NodeClients(
+        NodeConfig config,
+        StorageDirectory storage,
+        SeverableChannels channels,
+        EventLoops loops,
+        NodeResources resources) {
     Agent agent(Workload workload, String incarnation, Host host, NodeMeters meters, @Nullable VoterRole voter) {
         AgentMetrics agentMetrics = new AgentMetrics(meters.registry());
         LeadMarks marks = resources.add(LeadMarks.in(storage.leadMarks()));
@@ -43,9 +52,15 @@ record NodeClients(NodeConfig config, StorageDirectory storage, SeverableChannel
                 agentMetrics,
                 marks,
                 channels,
+                voter == null ? null : ownVoter(voter),
                 voter == null ? FeedChoice.OTHERS : voter::feed);
         agentMetrics.bind(made::status, made::failingJobs, made::oldestActionSeconds);
         return made;
+    }
+
+    private Channel ownVoter(VoterRole voter) {
+        return ClientInterceptors.intercept(
+                new DirectChannel(voter.leases().bindService(), loops.leaseLoop()), channels);
     }
 
     /** Follows the whole log from the other voters, or from this node itself if there is no other. */

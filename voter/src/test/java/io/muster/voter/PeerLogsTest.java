@@ -6,8 +6,14 @@ import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
 import io.muster.client.locate.NodeQuestions;
 import io.muster.client.transport.Channels;
+import io.muster.client.transport.OpenChannels;
+import io.muster.config.Role;
+import io.muster.config.Voter;
 import io.muster.net.HostPort;
+import io.muster.node.rpc.NodeService;
 import io.muster.node.rpc.RpcServer;
+import io.muster.quorum.VoterPosition;
+import io.muster.quorum.admission.VoterClaim;
 import io.muster.rpc.v1.DescribeNodeReply;
 import io.muster.rpc.v1.DescribeNodeRequest;
 import io.muster.rpc.v1.NodeServiceGrpc;
@@ -16,9 +22,47 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class PeerLogsTest {
+    @Test
+    void onlyAVoterThatHasAnsweredIsAskedOnTheOpenConnection() throws Exception {
+        DescribeNodeReply reply = DescribeNodeReply.newBuilder()
+                .setNodeId(2)
+                .addRoles(Role.CONTROLLER.word())
+                .build();
+        var dialled = new AtomicInteger();
+        Channels counted = Channels.plain().map(builder -> {
+            dialled.incrementAndGet();
+            return builder;
+        });
+        try (RpcServer server = RpcServer.open(
+                        new InetSocketAddress("127.0.0.1", 0),
+                        List.of(new NodeService(asked -> reply)),
+                        builder -> {});
+                var open = new OpenChannels(Channels.plain())) {
+            var address = new HostPort("127.0.0.1", server.port());
+            var logs = new PeerLogs(
+                    new NodeQuestions(counted),
+                    address,
+                    List.of(address),
+                    () -> 0,
+                    voter -> Optional.empty(),
+                    (from, to) -> {});
+            logs.reuse(at -> Optional.of(open.to(at)));
+            VoterClaim own = new VoterClaim(1, "ours", "directory", 1, "run", VoterPosition.NONE, "1", 0, true);
+            for (int i = 0; i < 3; i++) {
+                logs.ask(new Voter(2, address), own, true).toCompletableFuture().get(30, TimeUnit.SECONDS);
+            }
+            assertThat(dialled).hasValue(1);
+
+            logs.announceExit();
+            logs.ask(new Voter(2, address), own, true).toCompletableFuture().get(30, TimeUnit.SECONDS);
+            assertThat(dialled).hasValue(2);
+        }
+    }
+
     @Test
     void closeEndsTheQuestionsToASilentVoter() throws Exception {
         var asked = new CompletableFuture<Context>();

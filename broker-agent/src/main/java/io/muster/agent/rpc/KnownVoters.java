@@ -19,6 +19,7 @@ final class KnownVoters {
 
     private final List<String> bootstrap;
     private final Map<Listener, Long> namedNs = new LinkedHashMap<>();
+    private final Set<Listener> namedNow = new HashSet<>();
     private long watchedNs;
 
     KnownVoters(List<String> bootstrap) {
@@ -28,6 +29,7 @@ final class KnownVoters {
     /** @param notices the newest one of each open watch */
     void update(List<ControllerNotice> notices, long stepNs) {
         boolean hasController = false;
+        namedNow.clear();
         for (ControllerNotice notice : notices) {
             hasController |= notice.getControllerEpoch() > 0;
             notice.getVotersMap().forEach(this::named);
@@ -40,7 +42,14 @@ final class KnownVoters {
     }
 
     private void named(int voter, String endpoint) {
-        namedNs.put(new Listener(voter, endpoint), watchedNs);
+        Listener listener = new Listener(voter, endpoint);
+        namedNow.add(listener);
+        namedNs.put(listener, watchedNs);
+    }
+
+    /** True if no listener is about to be forgotten, so {@link #update} is not needed until a notice changes. */
+    boolean isSettled() {
+        return namedNow.size() == namedNs.size();
     }
 
     /**

@@ -75,6 +75,16 @@ final class ReconnectingStream<C extends VoterCall<?, ?>> {
         return voterId;
     }
 
+    /** True if it has one call, which answers promptly and need not be replaced. Then only an event of that call can change anything. */
+    boolean isSettled(long promptNs) {
+        return calls.size() == 1
+                && voterId >= 0
+                && attempts == 0
+                && outdated.isEmpty()
+                && latencyNs <= promptNs
+                && calls.get(0).silentNs() == 0;
+    }
+
     /** True if the last attempt reached no node. */
     boolean isDown() {
         return isDown;

@@ -1,5 +1,6 @@
 package io.muster.agent.rpc;
 
+import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.stub.ClientResponseObserver;
@@ -14,6 +15,7 @@ abstract class VoterCall<Q, A> implements ClientResponseObserver<Q, A> {
 
     final String endpoint;
 
+    private final Runnable onNews;
     private volatile @Nullable ManagedChannel channel;
     private volatile Status.@Nullable Code end;
     private volatile int voterId = -1;
@@ -23,13 +25,15 @@ abstract class VoterCall<Q, A> implements ClientResponseObserver<Q, A> {
     /** Used only by {@link #elapse} and its caller. */
     private long silentNs;
 
-    VoterCall(String endpoint) {
+    /** @param onNews called when the call has ended, or has learned something; must return at once */
+    VoterCall(String endpoint, Runnable onNews) {
         this.endpoint = endpoint;
+        this.onNews = onNews;
     }
 
-    abstract void start(ManagedChannel opened);
+    abstract void start(Channel opened);
 
-    final void open(Channels channels) {
+    void open(Channels channels) {
         try {
             ManagedChannel opened = SessionClient.open(channels, endpoint);
             channel = opened;
@@ -37,6 +41,15 @@ abstract class VoterCall<Q, A> implements ClientResponseObserver<Q, A> {
         } catch (RuntimeException e) {
             onError(e);
         }
+    }
+
+    final void tellNews() {
+        onNews.run();
+    }
+
+    /** True if it is connected, and no answer is outstanding. */
+    final boolean isIdle() {
+        return isConnected() && !isWaiting;
     }
 
     final void expectAnswer() {
@@ -87,15 +100,17 @@ abstract class VoterCall<Q, A> implements ClientResponseObserver<Q, A> {
         if (end == null) {
             end = Status.fromThrowable(failure).getCode();
             LOG.debug("A stream to the voter at {} was closed: {}", endpoint, failure.toString());
+            tellNews();
         }
     }
 
     @Override
     public final void onCompleted() {
         end = Status.Code.OK;
+        tellNews();
     }
 
-    final void close() {
+    void close() {
         ManagedChannel opened = channel;
         if (opened != null) {
             opened.shutdownNow();

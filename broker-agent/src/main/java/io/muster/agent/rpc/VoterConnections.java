@@ -1,5 +1,6 @@
 package io.muster.agent.rpc;
 
+import io.grpc.Channel;
 import io.muster.client.transport.Channels;
 import io.muster.rpc.v1.ControllerNotice;
 import io.muster.rpc.v1.LeasePromise;
@@ -22,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a {@link LeaseCall} and a {@link ControllerWatch} open to every voter. The two kinds are tracked apart, because two connections
- * to one name may reach different voters. Thread-safe.
+ * to one name may reach different voters. A lease stream that turns out to reach this node's own voter is replaced by direct calls.
+ * Thread-safe.
  */
 public final class VoterConnections implements AutoCloseable {
     /** A longer gap between two calls of {@link #maintain} was a pause of this process, and is no silence of a voter. */
@@ -32,6 +34,8 @@ public final class VoterConnections implements AutoCloseable {
 
     private final Channels channels;
     private final Channels leaseChannels;
+    private final @Nullable Channel ownVoter;
+    private final Set<String> ownEndpoints = new HashSet<>();
     private final ReconnectThrottle throttle;
     private final WatchControllerRequest broker;
     private final ObjLongConsumer<String> onController;
@@ -43,6 +47,10 @@ public final class VoterConnections implements AutoCloseable {
     private final Runnable endRenewal;
 
     private volatile @Nullable Sent newest;
+    private volatile Runnable onNews = () -> {};
+
+    /** The calls of all streams, if each stream was settled at the last {@link #maintain}; otherwise empty. */
+    private volatile List<VoterCall<?, ?>> settled = List.of();
 
     /** From the last promise; 0 before the first. */
     private volatile long leaseMs;
@@ -53,11 +61,13 @@ public final class VoterConnections implements AutoCloseable {
     /**
      * Both callbacks run on gRPC's threads and must return at once.
      *
+     * @param ownVoter the lease service of this node's voter; null if it has none
      * @param onController gets the endpoint and the epoch of a voter that says that it is the controller
      * @param onAnswer gets each voter's answers to {@link #requestLease}
      */
     public VoterConnections(
             Channels channels,
+            @Nullable Channel ownVoter,
             ReconnectThrottle throttle,
             WatchControllerRequest broker,
             List<String> bootstrap,
@@ -65,6 +75,7 @@ public final class VoterConnections implements AutoCloseable {
             Consumer<LeasePromise> onAnswer) {
         this.channels = channels;
         this.leaseChannels = channels.forLeases();
+        this.ownVoter = ownVoter;
         this.throttle = throttle;
         this.broker = broker;
         this.voters = new KnownVoters(bootstrap);
@@ -101,7 +112,27 @@ public final class VoterConnections implements AutoCloseable {
         onAnswer.accept(answer);
     }
 
-    /** Replaces the streams that have ended or are silent, and follows changes of the voters. Call it five times a second. */
+    /** {@code listener} hears of each event after which {@link #maintain} is needed. It must return at once. */
+    public void onNews(Runnable listener) {
+        onNews = listener;
+    }
+
+    private void tellNews() {
+        onNews.run();
+    }
+
+    /** True if every stream works and has answered, so {@link #maintain} is not needed until there is news. Takes no lock. */
+    public boolean isIdle() {
+        List<VoterCall<?, ?>> calls = settled;
+        for (VoterCall<?, ?> call : calls) {
+            if (!call.isIdle()) {
+                return false;
+            }
+        }
+        return !calls.isEmpty();
+    }
+
+    /** Replaces the streams that have ended or are silent, and follows changes of the voters. Call it five times a second unless {@link #isIdle}. */
     public synchronized void maintain(long nowNs) {
         if (closed) {
             return;
@@ -110,11 +141,13 @@ public final class VoterConnections implements AutoCloseable {
         maintainedNs = nowNs;
         leases.values().forEach(stream -> stream.elapse(stepNs, nowNs));
         voters.update(readWatches(stepNs, nowNs), stepNs);
-        follow(
-                leases,
-                leaseChannels,
-                endpoint -> new LeaseCall(endpoint, broker.getClusterId(), this::newestRequest, this::answered));
-        follow(watches, channels, endpoint -> new ControllerWatch(endpoint, broker, onController));
+        follow(leases, leaseChannels, this::newLeaseCall);
+        follow(watches, channels, endpoint -> new ControllerWatch(endpoint, broker, onController, this::tellNews));
+        leases.forEach((endpoint, stream) -> {
+            if (ownVoter != null && stream.voterId() == broker.getBrokerId() && ownEndpoints.add(endpoint)) {
+                stream.renew();
+            }
+        });
         long timeoutNs = leaseTimeoutNs(stepNs);
         leases.values().forEach(stream -> stream.connectIfDue(timeoutNs, nowNs));
         watches.forEach((endpoint, watch) -> {
@@ -125,6 +158,30 @@ public final class VoterConnections implements AutoCloseable {
                 watch.connectIfDue(ReconnectingStream.TIMEOUT_NS, nowNs);
             }
         });
+        settled = voters.isSettled() ? settledCalls() : List.of();
+    }
+
+    private LeaseCall newLeaseCall(String endpoint) {
+        return new LeaseCall(
+                endpoint,
+                ownEndpoints.contains(endpoint) ? ownVoter : null,
+                broker.getClusterId(),
+                this::newestRequest,
+                this::answered,
+                this::tellNews);
+    }
+
+    private List<VoterCall<?, ?>> settledCalls() {
+        List<VoterCall<?, ?>> calls = new ArrayList<>();
+        List<ReconnectingStream<?>> streams = new ArrayList<>(leases.values());
+        streams.addAll(watches.values());
+        for (ReconnectingStream<?> stream : streams) {
+            if (!stream.isSettled(STEP_NS_MAX)) {
+                return List.of();
+            }
+            calls.addAll(stream.calls());
+        }
+        return calls;
     }
 
     private List<ControllerNotice> readWatches(long stepNs, long nowNs) {
@@ -180,6 +237,7 @@ public final class VoterConnections implements AutoCloseable {
     /** Otherwise all voters would end the lease streams at the same moment, when the old certificate expires or is revoked. */
     private synchronized void renewCertificates() {
         leases.values().forEach(ReconnectingStream::renew);
+        tellNews();
     }
 
     @Override

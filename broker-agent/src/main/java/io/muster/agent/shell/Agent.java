@@ -1,5 +1,6 @@
 package io.muster.agent.shell;
 
+import io.grpc.Channel;
 import io.muster.agent.Partition;
 import io.muster.agent.Workload;
 import io.muster.agent.core.AgentCore;
@@ -103,6 +104,7 @@ public final class Agent implements AutoCloseable {
     /**
      * @param marks where it is noted which leads are under way; its owner closes it after the agent
      * @param channels how the controller and the voters are reached
+     * @param ownVoter the lease service of this node's voter; null if it has none
      * @param feeds where the image comes from
      */
     public Agent(
@@ -112,6 +114,7 @@ public final class Agent implements AutoCloseable {
             CallbackListener callbacks,
             LeadMarks marks,
             Channels channels,
+            @Nullable Channel ownVoter,
             FeedChoice feeds) {
         this.settings = settings;
         this.channels = channels;
@@ -134,6 +137,7 @@ public final class Agent implements AutoCloseable {
                 .build();
         VoterConnections voters = new VoterConnections(
                 channels,
+                ownVoter,
                 ReconnectThrottle.SHARED,
                 watching,
                 settings.bootstrapServers(),

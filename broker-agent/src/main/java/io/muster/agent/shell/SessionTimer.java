@@ -3,16 +3,11 @@ package io.muster.agent.shell;
 import io.muster.agent.core.AgentCore;
 import io.muster.agent.core.lease.LeaseClock;
 import io.muster.agent.rpc.VoterConnections;
+import io.muster.task.Alarm;
 import io.muster.task.SharedThreads;
-import io.muster.task.Surviving;
 import io.muster.task.Threads;
-import java.util.Set;
-import java.util.concurrent.CopyOnWriteArraySet;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Does what must not wait behind the work of an agent's thread. It keeps the lease while that thread handles one long input, waits for a
@@ -20,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Lease requests have a thread of their own, which takes no lock that an application's thread can hold. The rest runs on the shared
  * timer, where it may wait for the session's monitor or for a name lookup.
+ *
+ * <p>While all is well, it wakes only once after each turn of the agent's thread was due. Otherwise it checks five times a second.
  */
 final class SessionTimer implements AutoCloseable {
     /** The agent's thread counts as busy this long after its turn was due. */
@@ -32,44 +29,15 @@ final class SessionTimer implements AutoCloseable {
 
     private static final ScheduledExecutorService LEASE_THREAD =
             Threads.timer(task -> SharedThreads.shared(Threads.daemon("muster-lease-timer", task)));
-    private static final SharedTick LEASE_TICK = new SharedTick(
-            all -> LEASE_THREAD.scheduleWithFixedDelay(all, PERIOD_MS, PERIOD_MS, TimeUnit.MILLISECONDS));
-    private static final SharedTick SESSION_TICK = new SharedTick(all -> SharedThreads.tickEvery(PERIOD_MS, all));
 
-    private final Runnable leaseTask = Surviving.failures("the lease's timer", this::requestLease);
-    private final Runnable sessionTask = Surviving.failures("the session's timer", this::keepSession);
+    private final Alarm leaseCheck = new Alarm(LEASE_THREAD, "the lease's timer", this::checkLease);
+    private final Alarm sessionCheck = SharedThreads.alarm("the session's timer", this::keepSession);
     private final AgentCore core;
     private final Inbox inbox;
     private final LeaseClock clock;
     private final VoterConnections voters;
     /** When the current turn began, or when the next one is due. */
     private volatile long turnNs = NOT_STARTED;
-
-    /** One periodic task for all agents of a process. It is scheduled while there are any. */
-    private static final class SharedTick {
-        private final Set<Runnable> tasks = new CopyOnWriteArraySet<>();
-        private final Function<Runnable, Future<?>> schedule;
-        private @Nullable Future<?> scheduled;
-
-        SharedTick(Function<Runnable, Future<?>> schedule) {
-            this.schedule = schedule;
-        }
-
-        synchronized void add(Runnable task) {
-            tasks.add(task);
-            if (scheduled == null) {
-                scheduled = schedule.apply(() -> tasks.forEach(Runnable::run));
-            }
-        }
-
-        synchronized void remove(Runnable task) {
-            tasks.remove(task);
-            if (tasks.isEmpty() && scheduled != null) {
-                scheduled.cancel(false);
-                scheduled = null;
-            }
-        }
-    }
 
     SessionTimer(AgentCore core, Inbox inbox, LeaseClock clock, VoterConnections voters) {
         this.core = core;
@@ -79,14 +47,16 @@ final class SessionTimer implements AutoCloseable {
     }
 
     void start() {
+        voters.onNews(() -> sessionCheck.within(PERIOD_MS));
         voters.maintain(System.nanoTime());
-        LEASE_TICK.add(leaseTask);
-        SESSION_TICK.add(sessionTask);
+        leaseCheck.within(PERIOD_MS);
+        sessionCheck.within(PERIOD_MS);
     }
 
     /** The agent's thread is about to sleep for at most this time. */
     void sleeps(long sleepNs) {
         turnNs = System.nanoTime() + sleepNs;
+        leaseCheck.within(untilBusyMs());
     }
 
     void turnBegins() {
@@ -99,8 +69,20 @@ final class SessionTimer implements AutoCloseable {
         return busyNs > BUSY_NS && busyNs < STUCK_NS;
     }
 
-    private void requestLease() {
-        if (isAgentBusy()) {
+    /** The time until the agent's thread would count as busy. A turn that begins early has nothing to send before then. */
+    private long untilBusyMs() {
+        long sinceNs = turnNs;
+        long leftNs = sinceNs == NOT_STARTED ? 0 : sinceNs + BUSY_NS - System.nanoTime();
+        return Math.max(PERIOD_MS, TimeUnit.NANOSECONDS.toMillis(leftNs) + 1);
+    }
+
+    private void checkLease() {
+        leaseCheck.within(untilBusyMs());
+        boolean isBusy = isAgentBusy();
+        if (isBusy || !voters.isIdle()) {
+            sessionCheck.within(isBusy ? 0 : PERIOD_MS);
+        }
+        if (isBusy) {
             core.requestLeaseIfDue(clock.getAsLong());
         }
     }
@@ -111,12 +93,15 @@ final class SessionTimer implements AutoCloseable {
             core.keepAlive(newest.stream(), newest.renewal(), clock.getAsLong());
         }
         voters.maintain(System.nanoTime());
+        if (!voters.isIdle()) {
+            sessionCheck.within(PERIOD_MS);
+        }
     }
 
     @Override
     public void close() {
-        LEASE_TICK.remove(leaseTask);
-        SESSION_TICK.remove(sessionTask);
+        leaseCheck.close();
+        sessionCheck.close();
         voters.close();
     }
 }

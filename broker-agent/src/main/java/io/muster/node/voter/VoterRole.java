@@ -21,6 +21,12 @@ public interface VoterRole extends AutoCloseable {
     /** The services that it adds to the node's gRPC server. */
     List<BindableService> services();
 
+    /** The one of {@link #services} that renews leases. */
+    BindableService leases();
+
+    /** Calls {@code listener} after each change of {@link #image}. It must not block. */
+    void onImageChange(Runnable listener);
+
     /**
      * Configures the node's gRPC server, before it is built, to record how connections end.
      *

@@ -53,6 +53,7 @@ class LeaseIsolationTest {
                         server -> {});
                 VoterConnections broker = new VoterConnections(
                         new SeverableChannels(loops.hosting(Channels.plain())),
+                        null,
                         new ReconnectThrottle(),
                         WatchControllerRequest.getDefaultInstance(),
                         List.of("127.0.0.1:" + voter.port()),

@@ -2,6 +2,7 @@ package io.muster.agent.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.Channel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.Server;
 import io.grpc.inprocess.InProcessChannelBuilder;
@@ -9,6 +10,7 @@ import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.muster.client.transport.Channels;
+import io.muster.client.transport.DirectChannel;
 import io.muster.rpc.v1.ControllerNotice;
 import io.muster.rpc.v1.LeasePromise;
 import io.muster.rpc.v1.LeaseRequest;
@@ -28,6 +30,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -46,6 +49,8 @@ class VoterConnectionsTest {
     private Runnable reloadCertificates = () -> {};
     private long nowNs;
     private long sequence;
+    private @Nullable Channel ownVoter;
+    private boolean hasNews;
     private VoterConnections broker = broker("a:1", "b:1", "c:1");
 
     private VoterConnections broker(String... bootstrap) {
@@ -63,13 +68,16 @@ class VoterConnectionsTest {
                 return () -> {};
             }
         };
-        return new VoterConnections(
+        VoterConnections made = new VoterConnections(
                 channels,
+                ownVoter,
                 throttle,
                 WatchControllerRequest.newBuilder().setClusterId("ours").build(),
                 List.of(bootstrap),
                 (endpoint, epoch) -> announced.add(endpoint + " " + epoch),
                 answers::add);
+        made.onNews(() -> hasNews = true);
+        return made;
     }
 
     private final class Voter implements SessionServiceGrpc.AsyncService, LeaseServiceGrpc.AsyncService {
@@ -176,7 +184,10 @@ class VoterConnectionsTest {
         for (long passed = 0; passed < ms; passed += 200) {
             nowNs += 200_000_000;
             started.forEach(Voter::deliver);
-            broker.maintain(nowNs);
+            if (hasNews || !broker.isIdle()) { // as the session's timer does
+                hasNews = false;
+                broker.maintain(nowNs);
+            }
             neighbours.forEach(member -> member.maintain(nowNs));
         }
     }
@@ -194,6 +205,62 @@ class VoterConnectionsTest {
                 .distinct()
                 .sorted()
                 .toList();
+    }
+
+    @Test
+    void theOwnVoterIsCalledDirectlyOnceItHasAnswered() throws IOException {
+        Voter own = new Voter("own:1", 0, Map.of());
+        Voter direct = new Voter("unused:1", 0, Map.of());
+        Queue<Runnable> loop = new ArrayDeque<>();
+        ownVoter = new DirectChannel(LeaseServiceGrpc.bindService(direct), loop::add);
+        broker = broker("own:1", "a:1");
+        var unused = new Voter("a:1", 1, Map.of());
+        for (int i = 0; i < 15; i++) {
+            pass(200);
+            runAll(loop);
+        }
+        assertThat(own.streams).isEmpty();
+        assertThat(own.watches).as("proof of death needs this connection").hasSize(1);
+
+        assertThat(request()).as("no answer inside the request").containsExactly("1");
+        runAll(loop);
+        assertThat(answered()).containsExactly("0", "1");
+
+        broker.close();
+        runAll(loop);
+    }
+
+    private static void runAll(Queue<Runnable> loop) {
+        while (!loop.isEmpty()) {
+            loop.remove().run();
+        }
+    }
+
+    @Test
+    void itNeedsMaintenanceOnlyAfterNewsOrWhileAnAnswerIsOutstanding() throws IOException {
+        assertThat(broker.isIdle()).isFalse();
+        startThree();
+        var unused = request();
+        assertThat(broker.isIdle()).isTrue();
+        assertThat(hasNews).isFalse();
+
+        started.get(0).announce(7, ABC);
+        assertThat(hasNews).isTrue();
+        pass(200);
+        reloadCertificates.run();
+        assertThat(hasNews).isTrue();
+        pass(200);
+        assertThat(broker.isIdle()).isFalse();
+        pass(3_000);
+        assertThat(broker.isIdle()).isTrue();
+
+        started.get(1).dropped.addAll(started.get(1).streams);
+        assertThat(request()).containsExactly("1", "3");
+        assertThat(broker.isIdle()).isFalse();
+
+        hasNews = false;
+        started.get(2).server.shutdownNow();
+        assertThat(hasNews).isTrue();
     }
 
     @Test

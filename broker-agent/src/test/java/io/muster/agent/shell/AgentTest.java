@@ -56,7 +56,7 @@ class AgentTest {
                     .with(BrokerKeys.RELEASE_TIMEOUT_MS, 300L))
             .build();
     private Agent agent =
-            new Agent(settings, new Noted(), metrics, metrics, LeadMarks.inMemory(), voters, FeedChoice.OTHERS);
+            new Agent(settings, new Noted(), metrics, metrics, LeadMarks.inMemory(), voters, null, FeedChoice.OTHERS);
 
     private final class Noted implements Workload {
         @Override
@@ -186,7 +186,7 @@ class AgentTest {
                         .putInt(3 | 1 << 31)
                         .putLong(11)
                         .array());
-        agent = new Agent(settings, new Noted(), metrics, metrics, LeadMarks.in(file), voters, FeedChoice.OTHERS);
+        agent = new Agent(settings, new Noted(), metrics, metrics, LeadMarks.in(file), voters, null, FeedChoice.OTHERS);
         assertThat(LeadMarks.in(file).found()).containsExactly(new UnfinishedLead(7, 3, 11));
         start();
         agent.active().get(10, TimeUnit.SECONDS);

@@ -17,6 +17,9 @@ public final class ControllerThreads implements AutoCloseable {
     private static final SafeLogger LOG = SafeLogger.of(ControllerThreads.class);
     private static final long RESIGN_TIMEOUT_MS = 3000;
 
+    /** A missed wake-up delays a decision by no more than this. */
+    private static final long ACTIVE_SLEEP_NS_MAX = 250_000_000;
+
     private final MetadataLog log;
     private final LoopThread loop;
     private final LoopThread livenessLoop;
@@ -49,8 +52,12 @@ public final class ControllerThreads implements AutoCloseable {
 
     /** Starts the threads; before {@link MetadataLog#start}. */
     public void start() {
-        loop.start(runtime::poll, runtime::nextPollNs);
-        livenessLoop.start(runtime::tick, runtime::nextTickNs);
+        loop.start(runtime::poll, () -> soonIfActive(runtime.nextPollNs()));
+        livenessLoop.start(runtime::tick, () -> soonIfActive(runtime.nextTickNs()));
+    }
+
+    private long soonIfActive(long dueNs) {
+        return runtime.isActive() ? Math.min(dueNs, System.nanoTime() + ACTIVE_SLEEP_NS_MAX) : dueNs;
     }
 
     public ControllerRuntime runtime() {
@@ -62,7 +69,7 @@ public final class ControllerThreads implements AutoCloseable {
         return runtime.isActive();
     }
 
-    /** How long the decision loop or liveness has stood still, milliseconds; well under a second when all is well. */
+    /** How long the decision loop or liveness has stood still, milliseconds; two seconds at most when all is well. */
     public long stillMs() {
         return TimeUnit.NANOSECONDS.toMillis(Math.max(loop.sinceRoundNs(), livenessLoop.sinceRoundNs()));
     }

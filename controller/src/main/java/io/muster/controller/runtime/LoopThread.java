@@ -16,8 +16,8 @@ final class LoopThread implements Executor, AutoCloseable {
     private static final SafeLogger LOG = SafeLogger.of(LoopThread.class);
     /** Tasks between two rounds. */
     private static final int TASKS_PER_ROUND = 4096;
-    /** Longest sleep: a missed wake-up costs no more than this. */
-    private static final long MAX_SLEEP_NS = 250_000_000;
+    /** Longest sleep, so that {@link #sinceRoundNs} tells a blocked thread from an idle one. */
+    private static final long MAX_SLEEP_NS = 2_000_000_000;
 
     private static final long JOIN_MS = 2000;
 

@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 public final class LeaderWatch implements AutoCloseable {
     private static final SafeLogger LOG = SafeLogger.of(LeaderWatch.class);
     private static final long LOOK_MS = 100;
+    /** Pause while a signal would tell of any change. Ratis gives none when it forgets its leader, which needs no action here. */
+    private static final long LOOK_SETTLED_MS = 5_000;
     /** Pause while the connection is broken. */
     private static final long LOOK_BROKEN_MS = 10;
 
@@ -75,6 +77,8 @@ public final class LeaderWatch implements AutoCloseable {
         final int id;
         final VerifiedListener listener;
         long connectedNs;
+        /** At the last check. The end of that connection is signalled. */
+        boolean wasConnected;
 
         Watched(int id, VerifiedListener listener) {
             this.id = id;
@@ -100,6 +104,11 @@ public final class LeaderWatch implements AutoCloseable {
         return incarnation.equals(gone.get(node));
     }
 
+    /** Tells it that the leader has changed. Never blocks. */
+    public void wake() {
+        news.release();
+    }
+
     private void run() {
         long waitMs = LOOK_MS;
         while (!closed) {
@@ -107,7 +116,7 @@ public final class LeaderWatch implements AutoCloseable {
                 if (news.tryAcquire(waitMs, TimeUnit.MILLISECONDS)) {
                     news.drainPermits();
                 }
-                waitMs = look() ? LOOK_MS : LOOK_BROKEN_MS;
+                waitMs = !look() ? LOOK_BROKEN_MS : isSettled() ? LOOK_SETTLED_MS : LOOK_MS;
             } catch (InterruptedException e) {
                 break;
             } catch (RuntimeException e) {
@@ -116,6 +125,12 @@ public final class LeaderWatch implements AutoCloseable {
             }
         }
         unwatch();
+    }
+
+    private boolean isSettled() {
+        Watched now = watched;
+        int leader = quorum.leaderId();
+        return now == null ? leader == selfId : now.wasConnected && (leader == now.id || leader == selfId);
     }
 
     /** Returns false if the connection is broken, so that the next check should follow soon. */
@@ -146,8 +161,12 @@ public final class LeaderWatch implements AutoCloseable {
     }
 
     private boolean look(Watched now, int leader) {
-        if (now.listener.isConnected()) {
+        boolean isConnected = now.listener.isConnected();
+        if (isConnected || now.wasConnected) {
             now.connectedNs = System.nanoTime();
+        }
+        now.wasConnected = isConnected;
+        if (isConnected) {
             return true;
         }
         String incarnation = now.listener.incarnation();

@@ -1,6 +1,7 @@
 package io.muster.voter.peers;
 
 import io.grpc.CallOptions;
+import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
@@ -132,6 +133,11 @@ public final class OtherVotersClient implements SecondVoter, ReportSource, AutoC
                         new Reply<>(server, onReport, () -> awaited.remove(server)));
             }
         }
+    }
+
+    /** The connection to a voter's listener, if it is open and not known to be silent. */
+    public synchronized Optional<Channel> openTo(HostPort server) {
+        return !closed && channels.isReady(server) ? Optional.of(channels.to(server)) : Optional.empty();
     }
 
     private Set<HostPort> servers(Stream<Integer> voters) {

@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -81,7 +82,10 @@ class LeaderWatchTest {
         await().until(() -> {
             int described = quorum.described.get();
             int before = quorum.asked.get();
-            await().until(() -> quorum.asked.get() >= before + 3);
+            await().until(() -> {
+                watch.wake();
+                return quorum.asked.get() >= before + 3;
+            });
             return described > 0 && quorum.described.get() == described;
         });
     }
@@ -103,6 +107,15 @@ class LeaderWatchTest {
         assertThat(watch.isGone(LEADER, "start-of-another-process")).isFalse();
         assertThat(watch.isGone(3, "start-1")).isFalse();
         assertThat(quorum.stillGone.getAsBoolean()).isTrue();
+    }
+
+    @Test
+    void itSleepsWhileTheLeaderIsConnected() {
+        awaitVerified();
+        int before = quorum.asked.get();
+
+        // Each check asks twice, and one that the last wake-up caused may still come.
+        await().during(Duration.ofSeconds(1)).until(() -> quorum.asked.get() <= before + 4);
     }
 
     @Test

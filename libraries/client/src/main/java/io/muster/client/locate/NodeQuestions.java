@@ -1,5 +1,6 @@
 package io.muster.client.locate;
 
+import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.muster.client.transport.Channels;
@@ -15,7 +16,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Asks nodes to identify themselves. Each question uses a separate connection, because questions are rare. Thread-safe.
+ * Asks nodes to identify themselves. A question to an address uses a new connection. Thread-safe.
  */
 public final class NodeQuestions {
     private static final SafeLogger LOG = SafeLogger.of(NodeQuestions.class);
@@ -50,19 +51,26 @@ public final class NodeQuestions {
 
     /** Like {@link #ask(HostPort, long)}, with a custom question. */
     public Optional<DescribeNodeReply> ask(HostPort address, long timeoutMs, DescribeNodeRequest question) {
+        ManagedChannel channel = channels.to(address.toString()).build();
+        try {
+            return ask(channel, timeoutMs, question);
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    /** Like {@link #ask(HostPort, long, DescribeNodeRequest)}, on a channel that stays open. */
+    public Optional<DescribeNodeReply> ask(Channel channel, long timeoutMs, DescribeNodeRequest question) {
         CertifiedReply certificate = new CertifiedReply();
-        ManagedChannel channel =
-                channels.to(address.toString()).intercept(certificate).build();
         try {
             return Optional.of(NodeServiceGrpc.newBlockingStub(channel)
+                            .withInterceptors(certificate)
                             .withDeadlineAfter(timeoutMs, TimeUnit.MILLISECONDS)
                             .describeNode(question))
                     .filter(reply -> certificate.supports(reply, channels.identity()));
         } catch (StatusRuntimeException e) {
-            LOG.debug("{} did not identify itself: {}", address, e.getStatus());
+            LOG.debug("{} did not identify itself: {}", channel.authority(), e.getStatus());
             return Optional.empty();
-        } finally {
-            channel.shutdownNow();
         }
     }
 }

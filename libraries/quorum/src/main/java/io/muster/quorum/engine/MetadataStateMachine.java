@@ -81,6 +81,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     private volatile boolean wasMember;
 
     private final LongConsumer onCommitted;
+    private final Runnable onElected;
     private final Runnable onApplied;
     private final Replica replica;
     private boolean ignored;
@@ -91,6 +92,7 @@ final class MetadataStateMachine extends BaseStateMachine {
      * @param snapshotThread runs one task at a time
      * @param onCommitted gets the log id on the updater thread: before the first committed entry of this process is applied, and when the
      *     first batch has set it
+     * @param onElected run while Ratis holds its lock
      * @param onApplied run on the updater thread after each entry
      */
     MetadataStateMachine(
@@ -104,6 +106,7 @@ final class MetadataStateMachine extends BaseStateMachine {
             OwnProgress own,
             VoterViews views,
             LongConsumer onCommitted,
+            Runnable onElected,
             Runnable onApplied) {
         this.store = store;
         this.compaction = compaction;
@@ -118,6 +121,7 @@ final class MetadataStateMachine extends BaseStateMachine {
         this.views = views;
         this.snapshotConfiguration = members.committed().orElse(null);
         this.onCommitted = onCommitted;
+        this.onElected = onElected;
         this.onApplied = onApplied;
         this.replica = new Replica(MetadataImage.EMPTY, new NotingIgnored());
     }
@@ -324,6 +328,7 @@ final class MetadataStateMachine extends BaseStateMachine {
         if (leader.equals(self.getPeerId())) {
             rules.elected();
             leadership.elected();
+            onElected.run();
         }
         long term = 0;
         RaftServer server = getServer().getNow(null);

@@ -4,6 +4,7 @@ import io.muster.logging.LogLevels;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.apache.ratis.RaftConfigKeys;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -15,7 +16,8 @@ public final class RatisLogLevels {
     private static final String RATIS = RaftConfigKeys.class.getPackageName();
 
     /** Ratis's gRPC logs through the JDK, which forgets the level of a logger that nobody refers to. */
-    private static final Logger TCP_METRICS = Logger.getLogger(RATIS + ".thirdparty.io.grpc.netty.TcpMetrics");
+    private static final Logger TCP_METRICS =
+            Logger.getLogger(NettyServerBuilder.class.getPackageName() + ".TcpMetrics");
 
     private RatisLogLevels() {}
 

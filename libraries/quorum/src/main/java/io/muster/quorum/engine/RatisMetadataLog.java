@@ -61,7 +61,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import org.apache.ratis.protocol.RaftPeer;
@@ -105,6 +104,7 @@ public final class RatisMetadataLog implements MetadataLog {
     private volatile @Nullable Running running;
     private volatile @Nullable Failure failure;
     private volatile @Nullable OwnProgress progress;
+    private volatile @Nullable DiskHandover disk;
 
     /** The objects that exist between start and close. */
     private record Running(
@@ -133,6 +133,7 @@ public final class RatisMetadataLog implements MetadataLog {
      */
     public RatisMetadataLog(
             QuorumSettings settings, StorageDirectory storage, TransportSecurity security, HistoryRetention retention) {
+        RatisProcess.checkUsable();
         StartRepairs.finishMoves(storage);
         this.settings = settings;
         this.retention = retention;
@@ -285,6 +286,7 @@ public final class RatisMetadataLog implements MetadataLog {
                     own,
                     views,
                     this::noteCommitted,
+                    this::expectWrite,
                     () -> {
                         teller.applied();
                         own.note();
@@ -309,7 +311,7 @@ public final class RatisMetadataLog implements MetadataLog {
             throw StartFailure.explain(e, settings, storage);
         }
         started().elections().start();
-        lookFromNowOn(watch, connections, diskHandover());
+        lookFromNowOn(watch, connections);
         LOG.info(
                 "Voter {} started in the quorum {} of cluster {}",
                 nodeId,
@@ -317,26 +319,25 @@ public final class RatisMetadataLog implements MetadataLog {
                 storage.identity().clusterId());
     }
 
-    private void lookFromNowOn(DivisionWatch watch, PeerConnections connections, DiskHandover disk) {
-        repeat(timer, "the history expiry", () -> snapshotThread.execute(this::updateArchive), () -> HISTORY_EXPIRY_MS);
-        repeat(timer, "the Raft division check", watch::look, () -> DivisionWatch.LOOK_MS);
-        repeat(timer, "the check of the connections to other voters", connections::look, () -> PeerConnections.LOOK_MS);
-        repeat(diskTimer, "the disk check", disk::look, disk::intervalMs);
+    private void lookFromNowOn(DivisionWatch watch, PeerConnections connections) {
+        repeat("the history expiry", () -> snapshotThread.execute(this::updateArchive), HISTORY_EXPIRY_MS);
+        repeat("the Raft division check", watch::look, DivisionWatch.LOOK_MS);
+        repeat("the check of the connections to other voters", connections::look, PeerConnections.LOOK_MS);
+        DiskHandover handover = diskHandover();
+        disk = handover;
+        handover.start(diskTimer);
     }
 
-    /** Calls {@code look} until {@code on} is shut down, each time after the pause that is right then. */
-    private static void repeat(ScheduledExecutorService on, String name, Runnable look, LongSupplier pauseMs) {
-        Runnable surviving = Surviving.failures(name, look);
-        Runnable again = new Runnable() {
-            @Override
-            public void run() {
-                surviving.run();
-                if (!on.isShutdown()) {
-                    var unused = on.schedule(this, pauseMs.getAsLong(), TimeUnit.MILLISECONDS);
-                }
-            }
-        };
-        var unused = on.schedule(again, pauseMs.getAsLong(), TimeUnit.MILLISECONDS);
+    private void expectWrite() {
+        DiskHandover handover = disk;
+        if (handover != null) {
+            handover.expectWrite();
+        }
+    }
+
+    private void repeat(String name, Runnable look, long pauseMs) {
+        var unused =
+                timer.scheduleWithFixedDelay(Surviving.failures(name, look), pauseMs, pauseMs, TimeUnit.MILLISECONDS);
     }
 
     /** From here on, others may count on this voter: a directory that forgets this is not the same voter. */
@@ -365,6 +366,7 @@ public final class RatisMetadataLog implements MetadataLog {
 
     @Override
     public CompletionStage<AppendOutcome> append(LogEntry entry) {
+        expectWrite();
         Running now = running;
         return now == null
                 ? CompletableFuture.completedStage(AppendOutcome.REFUSED)

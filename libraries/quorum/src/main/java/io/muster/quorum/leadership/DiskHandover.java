@@ -4,10 +4,12 @@ import io.muster.logging.SafeLogger;
 import io.muster.quorum.QuorumSettings;
 import io.muster.quorum.wire.QuorumMembers;
 import io.muster.quorum.wire.RatisIds;
+import io.muster.task.Alarm;
 import io.muster.task.PauseDetector;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -20,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DiskHandover {
     static final long BUSY_INTERVAL_MS = 25;
-    private static final long IDLE_INTERVAL_MS = 250;
+    /** Only for the entry of a voter change, which Ratis appends by itself. */
+    private static final long IDLE_INTERVAL_MS = 2_000;
     /** The log is idle after this time without a write. */
     private static final long IDLE_AFTER_NS = 1_000_000_000;
 
@@ -36,10 +39,11 @@ public final class DiskHandover {
     private final RaftServer server;
     private final RaftServer.Division division;
     private final DiskWatch disk;
+    private volatile @Nullable Alarm check;
     private boolean leads;
     private boolean underWay;
     private long lastFlushedIndex;
-    private long busyNs = System.nanoTime();
+    private volatile long busyNs = System.nanoTime();
     private @Nullable Long notBeforeNs;
     /** The voter that did not accept the last transfer; -1 for none. */
     private int refusedBy = -1;
@@ -54,13 +58,26 @@ public final class DiskHandover {
         this.disk = new DiskWatch(TimeUnit.MILLISECONDS.toNanos(patienceMs), PauseDetector.DEFAULT_THRESHOLD_NS);
     }
 
-    /** The time until the next check. */
-    public synchronized long intervalMs() {
-        return leads && System.nanoTime() - busyNs < IDLE_AFTER_NS ? BUSY_INTERVAL_MS : IDLE_INTERVAL_MS;
+    /** Checks on the thread of {@code executor} until that is shut down. */
+    public void start(ScheduledExecutorService executor) {
+        check = new Alarm(executor, "the disk check", this::look);
+        expectWrite();
     }
 
-    /** Checks once. Never blocks. */
-    public void look() {
+    /** This voter is about to append an entry, or was elected. Never blocks. */
+    public void expectWrite() {
+        busyNs = System.nanoTime();
+        scheduleCheck();
+    }
+
+    private void scheduleCheck() {
+        Alarm alarm = check;
+        if (alarm != null) {
+            alarm.within(System.nanoTime() - busyNs < IDLE_AFTER_NS ? BUSY_INTERVAL_MS : IDLE_INTERVAL_MS);
+        }
+    }
+
+    private void look() {
         try {
             RaftLog log = division.getRaftLog();
             long flushed = log.getFlushIndex();
@@ -69,6 +86,8 @@ public final class DiskHandover {
             look(flushed, last, flushed < last ? Follower.allOf(division.getInfo()) : List.of(), System.nanoTime());
         } catch (RuntimeException e) {
             LOG.debug("Disk check failed, will retry: {}", e.toString());
+        } finally {
+            scheduleCheck();
         }
     }
 
