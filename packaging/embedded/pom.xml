@@ -132,10 +132,6 @@
                   <pattern>META-INF/native/libio_grpc_netty_shaded_</pattern>
                   <shadedPattern>META-INF/native/libio_muster_shaded_io_grpc_netty_shaded_</shadedPattern>
                 </relocation>
-                <relocation>
-                  <pattern>META-INF/native/io_grpc_netty_shaded_</pattern>
-                  <shadedPattern>META-INF/native/io_muster_shaded_io_grpc_netty_shaded_</shadedPattern>
-                </relocation>
                 <!-- The first match wins, so these annotations keep their names. Includes and excludes are much slower. -->
                 <relocation>
                   <pattern>com.google.errorprone</pattern>
@@ -162,18 +158,23 @@
                   <pattern>org.roaringbitmap</pattern>
                   <shadedPattern>io.muster.shaded.org.roaringbitmap</shadedPattern>
                 </relocation>
+                <!-- Ratis runs on Muster's gRPC, Netty, protobuf and Guava instead of its own copies. ShadedLinkageIT checks that it can. -->
+                <relocation>
+                  <pattern>org.apache.ratis.thirdparty.io.grpc.netty</pattern>
+                  <shadedPattern>io.muster.shaded.io.grpc.netty.shaded.io.grpc.netty</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>org.apache.ratis.thirdparty.io.netty</pattern>
+                  <shadedPattern>io.muster.shaded.io.grpc.netty.shaded.io.netty</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>org.apache.ratis.thirdparty</pattern>
+                  <shadedPattern>io.muster.shaded</shadedPattern>
+                </relocation>
                 <!-- Ratis's gRPC services (ratis.grpc.*), config keys (raft.*) and files do not contain this name, so they are unchanged. -->
                 <relocation>
                   <pattern>org.apache.ratis</pattern>
                   <shadedPattern>io.muster.shaded.org.apache.ratis</shadedPattern>
-                </relocation>
-                <relocation>
-                  <pattern>META-INF/native/liborg_apache_ratis_</pattern>
-                  <shadedPattern>META-INF/native/libio_muster_shaded_org_apache_ratis_</shadedPattern>
-                </relocation>
-                <relocation>
-                  <pattern>META-INF/native/org_apache_ratis_</pattern>
-                  <shadedPattern>META-INF/native/io_muster_shaded_org_apache_ratis_</shadedPattern>
                 </relocation>
                 <relocation>
                   <pattern>^ratis-version\.properties$</pattern>
@@ -227,9 +228,19 @@
                   <artifact>org.apache.ratis:*</artifact>
                   <excludes>
                     <exclude>**/*.proto</exclude>
-                    <!-- copies of other jars' packages -->
-                    <exclude>android/**</exclude>
-                    <exclude>org/jspecify/**</exclude>
+                  </excludes>
+                </filter>
+                <filter>
+                  <artifact>org.apache.ratis:ratis-thirdparty-misc</artifact>
+                  <excludes>
+                    <exclude>**</exclude>
+                  </excludes>
+                </filter>
+                <!-- Muster uses the JDK's TLS. -->
+                <filter>
+                  <artifact>io.grpc:grpc-netty-shaded</artifact>
+                  <excludes>
+                    <exclude>META-INF/native/*tcnative*</exclude>
                   </excludes>
                 </filter>
               </filters>

@@ -71,6 +71,9 @@ class NemesisIT {
     /** Three initial voters and a standby. */
     private static final int CONTROLLER_NODES = 4;
 
+    /** The other nodes run on {@code muster-embedded}, unless they are on the last release. */
+    private static final int STOCK_VOTER = 2;
+
     private static final int BROKERS = 5;
     private static final int ADMINISTRATORS = 6;
     /** A voter keeps thousands of entries behind a snapshot, so this is often enough. */
@@ -118,6 +121,7 @@ class NemesisIT {
                 WitnessSink sink = WitnessSink.start(new InetSocketAddress(lab.address(0), 0), recorder);
                 ProcessCluster cluster = cluster(lab, sink, certificates)) {
             cluster.nodes().forEach(node -> node.setHostProgram(StoreNode.class));
+            cluster.nodes().forEach(node -> node.setEmbedded(node.id() != STOCK_VOTER));
             cluster.setPatience(CONVERGENCE);
             cluster.connectWith(Channels.tls(anna));
             earlier.ifPresent(version -> cluster.nodes().forEach(node -> node.setHome(version)));

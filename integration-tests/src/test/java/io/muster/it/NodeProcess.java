@@ -29,6 +29,8 @@ final class NodeProcess extends ManagedProcess {
     private Map<String, String> environment = Map.of();
     private Path home = Distribution.home();
     private @Nullable Class<?> hostProgram;
+    private @Nullable Path javaHome;
+    private boolean isEmbedded;
 
     NodeProcess(int id, Path dir, Path config, NodeHosts hosts, int rpcPort, int httpPort, List<String> nodeArgs) {
         super(id, dir.resolveSibling(config.getFileName().toString().replace(".properties", ".log")), false);
@@ -86,6 +88,16 @@ final class NodeProcess extends ManagedProcess {
         hostProgram = program;
     }
 
+    /** Whether a host program has {@code muster-embedded} instead of the jars of this build's distribution. */
+    void setEmbedded(boolean embedded) {
+        isEmbedded = embedded;
+    }
+
+    /** The JDK of a host program. */
+    void setJavaHome(Path jdk) {
+        javaHome = jdk;
+    }
+
     @Override
     public void start() {
         start(new String[0]);
@@ -110,7 +122,12 @@ final class NodeProcess extends ManagedProcess {
 
     /** Starts the node inside a program of these tests, which is given the config file and the node's arguments. */
     void startInside(Class<?> program, String... extra) {
-        List<String> command = javaCommand(Distribution.classPath(home) + ":" + classesOf(program));
+        boolean isShaded = isEmbedded && home.equals(Distribution.home());
+        String libraries = isShaded ? EmbeddedJar.pathWithTestkit() : Distribution.classPath(home);
+        List<String> command = javaCommand(libraries + ":" + classesOf(program));
+        if (javaHome != null) {
+            command.set(0, javaHome.resolve("bin/java").toString());
+        }
         command.add("-D" + StoreNode.ON_EARLIER_RELEASE + "=" + !home.equals(Distribution.home()));
         command.addAll(List.of(program.getName(), config.toString()));
         command.addAll(nodeArgs);
@@ -135,14 +152,6 @@ final class NodeProcess extends ManagedProcess {
             Distribution.classArchive().ifPresent(archive -> command.add("-XX:SharedArchiveFile=" + archive));
         }
         return command;
-    }
-
-    /** Starts the node inside a program of these tests that has {@code muster-embedded} instead of the distribution's jars. */
-    void startShaded(Class<?> program) {
-        List<String> command = EmbeddedJar.java("-cp", EmbeddedJar.pathWithTestkit() + ":" + classesOf(program));
-        command.addAll(List.of(program.getName(), config.toString()));
-        command.addAll(nodeArgs);
-        run(command, Map.of());
     }
 
     /** Where the class file of a program of these tests is. */

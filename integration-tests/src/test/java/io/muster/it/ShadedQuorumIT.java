@@ -2,15 +2,20 @@ package io.muster.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.client.transport.Channels;
+import io.muster.security.Identity;
+import io.muster.testkit.process.NodeHosts;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Relocating Ratis in {@code muster-embedded} changes neither the protocol between voters nor their files. */
+/** Running Ratis on the libraries of {@code muster-embedded} changes neither the protocol between voters nor their files. */
 @Tag("upgrade")
 class ShadedQuorumIT {
     private static final int SHADED = 1;
@@ -24,14 +29,21 @@ class ShadedQuorumIT {
 
     @Test
     void shadedUnshadedAndReleasedVotersFormOneQuorum() throws Exception {
-        Path released = EarlierVersion.LEVEL_5.distributionOrSkip();
-        try (ProcessCluster cluster = ProcessCluster.prepare(dir, 3, 0, witness.nodeArgs(), Map.of())) {
+        Path released = EarlierVersion.last().distributionOrSkip();
+        Certificates certificates = Certificates.issue(dir.resolve("certificates"), 3, NodeHosts.LOOPBACK);
+        try (Identity anna = certificates.identity(Certificates.ANNA);
+                ProcessCluster cluster =
+                        ProcessCluster.prepare(dir, 3, 0, witness.nodeArgs(), certificates.required(Map.of()))) {
+            cluster.connectWith(Channels.tls(anna));
             cluster.setPatience(Duration.ofSeconds(90));
             cluster.nodes().forEach(node -> node.setHome(released));
             cluster.nodes().forEach(NodeProcess::start);
             cluster.awaitUnfenced(1, 2, 3);
             cluster.node(UNSHADED).setHome(Distribution.home());
             restart(cluster, UNSHADED);
+            cluster.node(SHADED).setHome(Distribution.home());
+            cluster.node(SHADED).setEmbedded(true);
+            cluster.node(SHADED).setHostProgram(StoreNode.class);
             restart(cluster, SHADED);
             // Its broker can be unfenced before its Raft server has started.
             cluster.awaitThat(
@@ -45,7 +57,7 @@ class ShadedQuorumIT {
                 cluster.awaitCanStop(absent);
                 cluster.node(absent).kill();
                 cluster.create("before-transfer-" + absent, 2, 1);
-                transferController(cluster);
+                transferController(cluster, certificates.config(Certificates.ANNA));
                 cluster.create("after-transfer-" + absent, 2, 1);
                 start(cluster, absent);
             }
@@ -53,10 +65,29 @@ class ShadedQuorumIT {
             // The files that the relocated Ratis wrote go back to the release.
             cluster.awaitCanStop(SHADED);
             cluster.node(SHADED).stop();
+            cluster.node(SHADED).setHome(released);
             cluster.node(SHADED).start();
             cluster.awaitUnfenced(1, 2, 3);
             assertThat(cluster.partitions()).hasSize(12);
             witness.seesAllServedByOneOwner(cluster);
+        }
+    }
+
+    @Test
+    void repliesToTheShadedRatisAreFiltered() throws Exception {
+        try (ProcessCluster cluster = ProcessCluster.prepare(dir, 1, 0, List.of(), Map.of())) {
+            List<String> command = EmbeddedJar.java(
+                    "-cp",
+                    EmbeddedJar.path() + ":" + NodeProcess.classesOf(GuestNode.class),
+                    Path.of(getClass().getResource("ShadedReplies.java").toURI())
+                            .toString(),
+                    cluster.node(1).config().toString());
+
+            assertThat(Script.run(dir, command.stream().collect(Collectors.joining("' '", "'", "'"))))
+                    .contains(
+                            "without a voter: SQLException",
+                            "own: NotLeaderException",
+                            "foreign: StatusRuntimeException");
         }
     }
 
@@ -67,18 +98,14 @@ class ShadedQuorumIT {
     }
 
     private static void start(ProcessCluster cluster, int id) {
-        if (id == SHADED) {
-            cluster.node(id).startShaded(StoreNode.class);
-        } else {
-            cluster.node(id).start();
-        }
+        cluster.node(id).start();
         cluster.awaitUnfenced(1, 2, 3);
     }
 
-    private static void transferController(ProcessCluster cluster) {
+    private static void transferController(ProcessCluster cluster, String credentials) {
         int before = cluster.controllerId();
         cluster.awaitThat("node " + before + " is no longer the controller", () -> {
-            Distribution.run("quorum", "transfer", "--bootstrap", cluster.bootstrap());
+            Distribution.run("quorum", "transfer", "--bootstrap", cluster.bootstrap(), "--config", credentials);
             return cluster.controllerId() != before;
         });
     }
