@@ -67,7 +67,7 @@ peers() {
         "${java}c" -proc:none -d "$peer/target/classes" -cp "$libraries" "$peer"/src/main/java/io/muster/bench/*/*.java
         class_paths+=("$peer/target/classes:$peer/src/main/resources:$libraries")
     done
-    observe peers.PeerComparison "$runs" "${class_paths[@]}"
+    observe peers.PeerComparison "$dist" "$runs" "${class_paths[@]}"
 }
 
 faults() {

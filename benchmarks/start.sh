@@ -22,7 +22,8 @@ new_node() {
     format_nodes 1
 }
 
-jars="$PWD/benchmarks/target/muster-benchmarks-$version.jar:$dist/lib/*" # an archive takes no directory
+# An archive takes no directory.
+jars=$PWD/benchmarks/target/muster-benchmarks-$version.jar:$("$java" -cp "$class_path" io.muster.bench.EmbeddedJars "$dist")
 TIMEFORMAT='%U %S'
 
 embedded() { # embedded [JVM-FLAG]: exits when its member is unfenced

@@ -50,7 +50,8 @@ class BenchmarksRunTest {
 
     @Test
     void mustersColumnOfTheComparisonWithPeers() throws Throwable {
-        assertThat(publishedRows(() -> PeerComparison.main(new String[] {"1"})))
+        String distribution = Objects.requireNonNull(System.getProperty("muster.dist"));
+        assertThat(publishedRows(() -> PeerComparison.main(new String[] {distribution, "1"})))
                 .contains("| SIGSTOP for 10 s: partitions with two owners | 0 |");
     }
 

@@ -1,9 +1,9 @@
 package io.muster.bench.kafka;
 
+import io.muster.bench.EmbeddedJars;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,7 +11,7 @@ import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** Compiles {@code examples/kafka-broker} against a distribution. Its own POM would need Muster in the local repository. */
+/** Compiles {@code examples/kafka-broker} against {@code muster-embedded}. Its own POM would need Muster in the local repository. */
 final class ExampleBuild {
     private ExampleBuild() {}
 
@@ -22,11 +22,7 @@ final class ExampleBuild {
      * @param replacements source files that take the place of the example's
      */
     static String compile(Path examples, Path distribution, Path classes, Path... replacements) throws IOException {
-        List<String> libraries = new ArrayList<>(List.of(kafkaClients()));
-        try (Stream<Path> files = Files.list(distribution.resolve("lib"))) {
-            files.map(Path::toString).filter(name -> name.endsWith(".jar")).forEach(libraries::add);
-        }
-        String classPath = String.join(File.pathSeparator, libraries);
+        String classPath = EmbeddedJars.classPath(distribution) + File.pathSeparator + kafkaClients();
         Path broker = examples.resolve("kafka-broker/src/main/java");
         String sources = broker + File.pathSeparator + examples.resolve("replicated-log/src/main/java");
         List<String> javac = new ArrayList<>(List.of("-proc:none", "-cp", classPath, "-sourcepath", sources));

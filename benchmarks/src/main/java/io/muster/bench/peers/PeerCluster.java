@@ -49,9 +49,11 @@ final class PeerCluster implements AutoCloseable {
     /** Oldest first, including those that have ended. */
     private final List<PeerProcess> processes = new CopyOnWriteArrayList<>();
 
-    PeerCluster(Peer peer, String classPath, Path directory) {
+    PeerCluster(Peer peer, String classPath, Path directory, String... flags) {
+        List<String> all = new ArrayList<>(List.of(flags));
+        all.add("-Dlogback.configurationFile=io/muster/bench/peers/logback.xml");
         this.peer = peer;
-        this.jvm = new Jvm(classPath, "-Dlogback.configurationFile=io/muster/bench/peers/logback.xml");
+        this.jvm = new Jvm(classPath, all);
         this.launcher = new BenchmarkProcesses(directory, TIMEOUT);
     }
 

@@ -1,9 +1,13 @@
 package io.muster.bench.peers;
 
+import io.muster.bench.EmbeddedJars;
 import io.muster.bench.Quiet;
 import io.muster.bench.Table;
 import io.muster.bench.peers.PeerFigures.Figure;
+import java.io.File;
 import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -11,17 +15,17 @@ import java.util.List;
 public final class PeerComparison {
     private PeerComparison() {}
 
-    /** Arguments: the number of kills of each kind; unless only Muster is measured, the class paths of Helix's and of Pekko's nodes. */
+    /** Arguments: the distribution and the number of kills of each kind; unless only Muster is measured, the class paths of Helix's and of Pekko's nodes. */
     public static void main(String[] args) throws IOException, InterruptedException {
         Quiet.logs();
         List<PeerFigures> systems = new ArrayList<>();
-        systems.add(new PeerFigures(Peer.MUSTER, System.getProperty("java.class.path")));
-        if (args.length > 1) {
-            systems.add(new PeerFigures(Peer.HELIX, args[1]));
-            systems.add(new PeerFigures(Peer.PEKKO, args[2]));
+        systems.add(new PeerFigures(Peer.MUSTER, mustersClassPath(Path.of(args[0]))));
+        if (args.length > 2) {
+            systems.add(new PeerFigures(Peer.HELIX, args[2]));
+            systems.add(new PeerFigures(Peer.PEKKO, args[3]));
         }
         for (PeerFigures system : systems) {
-            system.measure(Integer.parseInt(args[0]));
+            system.measure(Integer.parseInt(args[1]));
         }
         List<String> titles = new ArrayList<>(List.of(""));
         systems.forEach(system -> titles.add(system.peer.title));
@@ -31,6 +35,15 @@ public final class PeerComparison {
             systems.forEach(system -> cells.add(cell(figure, system.samples(figure))));
             Table.row(cells.toArray());
         }
+    }
+
+    private static String mustersClassPath(Path distribution) throws IOException {
+        String application = MusterNode.class
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation()
+                .toString();
+        return Path.of(URI.create(application)) + File.pathSeparator + EmbeddedJars.classPath(distribution);
     }
 
     private static String cell(Figure figure, double[] samples) {

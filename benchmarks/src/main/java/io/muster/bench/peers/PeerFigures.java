@@ -17,6 +17,8 @@ final class PeerFigures {
     /** A node that continues may need this long to learn that it has lost its partitions. */
     private static final long AFTER_PAUSE_MS = 2_500;
 
+    private static final String GRACE_PERIOD = "-Dbroker.lease.grace.ms=10000";
+
     /** A row of the table. */
     enum Figure {
         MEMBER_KILL("kill -9 of a member: gap, ms"),
@@ -27,6 +29,8 @@ final class PeerFigures {
         LONG_PAUSE_OVERLAP("SIGSTOP for 10 s: longest overlap, ms"),
         SHORT_PAUSE("SIGSTOP for 2 s: gap, ms"),
         SHORT_PAUSE_STARTS("SIGSTOP for 2 s: partitions started again"),
+        GRACE_PAUSE("SIGSTOP for 2 s, with a grace period: gap, ms"),
+        GRACE_PAUSE_STARTS("SIGSTOP for 2 s, with a grace period: partitions started again"),
         START("start of three nodes, ms"),
         START_CPU("start of three nodes: CPU time, ms"),
         IDLE_CPU("three idle nodes: % of one core", "%.1f"),
@@ -69,13 +73,20 @@ final class PeerFigures {
         try (PeerCluster cluster = new PeerCluster(peer, classPath, directory)) {
             start(cluster);
             idle(cluster);
-            shortPause(cluster);
+            shortPause(cluster, Figure.SHORT_PAUSE, Figure.SHORT_PAUSE_STARTS);
             restart(cluster);
             for (int run = 0; run < kills; run++) {
                 kill(cluster, false, Figure.MEMBER_KILL);
                 kill(cluster, true, Figure.COORDINATOR_KILL);
             }
             longPause(cluster);
+        }
+        if (peer == Peer.MUSTER) {
+            Path second = Files.createDirectory(directory.resolve("grace"));
+            try (PeerCluster cluster = new PeerCluster(peer, classPath, second, GRACE_PERIOD)) {
+                cluster.start();
+                shortPause(cluster, Figure.GRACE_PAUSE, Figure.GRACE_PAUSE_STARTS);
+            }
         }
         FileTree.delete(directory);
     }
@@ -107,11 +118,11 @@ final class PeerFigures {
         }
     }
 
-    private void shortPause(PeerCluster cluster) throws InterruptedException {
+    private void shortPause(PeerCluster cluster, Figure gap, Figure restarted) throws InterruptedException {
         cluster.settle();
         int starts = cluster.starts();
-        addMs(Figure.SHORT_PAUSE, pause(cluster, Duration.ofSeconds(2)).gapNs());
-        add(Figure.SHORT_PAUSE_STARTS, cluster.starts() - starts);
+        addMs(gap, pause(cluster, Duration.ofSeconds(2)).gapNs());
+        add(restarted, cluster.starts() - starts);
     }
 
     private void longPause(PeerCluster cluster) throws InterruptedException {
