@@ -1,6 +1,6 @@
 # mvn -B package && docker build -t shop:1 .
 FROM eclipse-temurin:21-jre
 WORKDIR /app
-COPY target/shop.jar .
+RUN --mount=target=/build bash /build/class-archive.sh /build/target/shop.jar
 USER 10001:10001
-ENTRYPOINT ["java", "-jar", "shop.jar"]
+ENTRYPOINT ["java", "-XX:SharedArchiveFile=classes.jsa", "-jar", "shop.jar"]

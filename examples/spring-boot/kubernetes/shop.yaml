@@ -72,7 +72,7 @@ spec:
                 matchLabels: {app: shop}
       containers:
         - name: shop
-          image: shop:1
+          image: shop:1 # its entry point uses a class archive; keep that flag if you set a command
           env:
             - {name: SPRING_PROFILES_ACTIVE, value: "postgres,kubernetes"}
             - name: SPRING_DATASOURCE_URL

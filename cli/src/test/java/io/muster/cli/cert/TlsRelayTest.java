@@ -101,6 +101,7 @@ class TlsRelayTest {
                     CallbackListener.NONE,
                     LeadMarks.inMemory(),
                     channels,
+                    null,
                     FeedChoice.OTHERS)) {
                 agent.start();
                 agent.active().get(30, TimeUnit.SECONDS);

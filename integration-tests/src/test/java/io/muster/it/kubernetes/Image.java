@@ -26,7 +26,7 @@ record Image(Path content, Path location, List<String> entrypoint, Map<String, S
     private static final Path SHOP = Path.of("target", "shop-image").toAbsolutePath();
     private static final String SMALL_JVM = "-XX:+UseSerialGC -XX:TieredStopAtLevel=1";
 
-    /** Prepares the contents of all images, unless they are up to date. The example's class archive comes from one start on H2. */
+    /** Prepares the contents of all images, unless they are up to date. The example's class archive is made as in its Dockerfile. */
     static void build() {
         assertThat(SHOP_JAR)
                 .as("run '.ci/full kubernetes' to build the example")
@@ -37,13 +37,10 @@ record Image(Path content, Path location, List<String> entrypoint, Map<String, S
                 MUSTER_CDS=now "$distribution/bin/muster" --version
                 [[ $jar -nt $image/classes.jsa ]] || exit 0
                 rm -rf "$image"
-                java -Djarmode=tools -jar "$jar" extract --destination "$image"
+                mkdir -p "$image"
                 cd "$image"
-                java -XX:ArchiveClassesAtExit=classes.jsa -jar shop.jar --shop.dir=training &
-                until curl -fs -X PUT 127.0.0.1:8080/customers/ada/orders/1; do kill -0 $!; sleep 0.5; done
-                kill $!
-                wait
-                """, SHOP_JAR, SHOP, DISTRIBUTION, JAVA_HOME, SMALL_JVM);
+                bash "$6/class-archive.sh" "$jar"
+                """, SHOP_JAR, SHOP, DISTRIBUTION, JAVA_HOME, SMALL_JVM, Manual.EXAMPLE.toAbsolutePath());
     }
 
     static Image named(String name) {
@@ -55,7 +52,7 @@ record Image(Path content, Path location, List<String> entrypoint, Map<String, S
             return new Image(DISTRIBUTION, DISTRIBUTION, entrypoint(DISTRIBUTION), environment);
         }
         assertThat(name).isIn("shop:1", "shop:2", "shop:broken");
-        environment.put("JDK_JAVA_OPTIONS", SMALL_JVM + " -XX:SharedArchiveFile=classes.jsa");
+        environment.put("JDK_JAVA_OPTIONS", SMALL_JVM + " -Xshare:on");
         if (name.equals("shop:broken")) {
             environment.put("SPRING_DATASOURCE_HIKARI_SCHEMA", "renamed"); // it starts, but each lead throws
         }
