@@ -11,6 +11,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,6 +59,7 @@ class FootprintIT {
             cluster.awaitUnfenced(1, 2, 3);
             cluster.awaitCanStop(controller.id());
 
+            cluster.setPatience(Duration.ofMinutes(2)); // the thread that loaded the log ends after one
             for (NodeProcess node : cluster.nodes()) {
                 assertThat(bytesOf(node, "/routes")).isGreaterThan(1 << 20);
                 cluster.awaitThat(

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.objectweb.asm.ClassReader;
@@ -86,7 +87,7 @@ class ShadedLinkageIT {
             reader.accept(
                     new ClassVisitor(Opcodes.ASM9, writer) {
                         @Override
-                        public MethodVisitor visitMethod(
+                        public @Nullable MethodVisitor visitMethod(
                                 int access, String own, String descriptor, String signature, String[] exceptions) {
                             return own.equals(method)
                                     ? null

@@ -1,9 +1,13 @@
 package io.muster.quorum.leadership;
 
 import io.muster.logging.SafeLogger;
+import io.muster.task.Threads;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
@@ -17,7 +21,9 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.statemachine.SnapshotInfo;
+import org.apache.ratis.thirdparty.com.google.common.base.Throwables;
 import org.apache.ratis.thirdparty.com.google.common.collect.Iterables;
+import org.apache.ratis.thirdparty.com.google.common.util.concurrent.Uninterruptibles;
 import org.apache.ratis.util.Timestamp;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +44,7 @@ final class LeaderAppender extends GrpcLogAppender {
     private final StagingGate staging;
     private final CreationSeries series;
     private final boolean prefersSnapshot;
+    private final ExecutorService reader = Threads.serial("muster-log-reader", new ThreadPoolExecutor.AbortPolicy());
     private volatile boolean couldNotReadLog;
     private volatile long told = -1;
     private volatile @Nullable Timestamp awaitsEntrySince;
@@ -173,7 +180,10 @@ final class LeaderAppender extends GrpcLogAppender {
         if (heartbeat && hasPendingDataRequests() && getHeartbeatWaitTimeMs() > 0) {
             return null;
         }
-        AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat || needsNewStream);
+        boolean isEmpty = heartbeat || needsNewStream;
+        AppendEntriesRequestProto request = isEmpty || getFollower().getNextIndex() > getRaftLog().getLastCommittedIndex()
+                ? super.newAppendEntriesRequest(callId, isEmpty)
+                : requestOfCommittedEntries(callId);
         needsNewStream = false;
         // While entries are unacknowledged, an empty append would not carry the index.
         if (request == null
@@ -187,6 +197,21 @@ final class LeaderAppender extends GrpcLogAppender {
             awaitsEntrySince = null;
         }
         return request;
+    }
+
+    /**
+     * Committed entries may have to be read from the disk. The JDK keeps direct memory of the size of the largest read until its thread
+     * ends, and the sender's thread lives for the whole term.
+     */
+    private @Nullable AppendEntriesRequestProto requestOfCommittedEntries(long callId) throws RaftLogIOException {
+        try {
+            return Uninterruptibles.getUninterruptibly(reader.submit(() -> super.newAppendEntriesRequest(callId, false)));
+        } catch (ExecutionException e) {
+            Throwable cause = Objects.requireNonNull(e.getCause());
+            Throwables.throwIfInstanceOf(cause, RaftLogIOException.class);
+            Throwables.throwIfUnchecked(cause);
+            throw new IllegalStateException(e);
+        }
     }
 
     private boolean awaitsEntry() {
