@@ -14,13 +14,18 @@ final class ForeignResourceWarning implements AgentListener {
     private static final int RESOURCES_MAX = 20;
 
     private final String name;
+    private final Set<String> singletons;
     private final Set<String> others = new LinkedHashSet<>();
     private int warned;
     private boolean isResource;
     private volatile Supplier<MetadataImage> image = () -> MetadataImage.EMPTY;
 
-    /** @param isDeclared the application declares a resource with the workload's name */
-    ForeignResourceWarning(String name, boolean isDeclared) {
+    /**
+     * @param isDeclared the application declares a resource with the workload's name
+     * @param singletons the resources that have workloads of their own
+     */
+    ForeignResourceWarning(String name, boolean isDeclared, Set<String> singletons) {
+        this.singletons = singletons;
         this.name = name;
         this.isResource = isDeclared;
     }
@@ -35,7 +40,7 @@ final class ForeignResourceWarning implements AgentListener {
         String resource = ownership.partition().resource();
         if (resource.equals(name)) {
             isResource = true;
-        } else if (others.size() < RESOURCES_MAX) {
+        } else if (others.size() < RESOURCES_MAX && !singletons.contains(resource)) {
             others.add(resource);
         }
         if (warned < others.size() && (isResource || image.get().resource(name).isPresent())) {

@@ -20,14 +20,10 @@ import org.jspecify.annotations.Nullable;
 /** See {@link Workloads#periodic} and {@link Workloads#periodicWithCheckpoint}. Thread-safe. */
 final class PeriodicWorkload implements Workload {
     private static final SafeLogger LOG = SafeLogger.of(PeriodicWorkload.class);
-    /** How soon a job with a checkpoint retries a run that its guard has rejected. */
-    private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final ScheduledExecutorService scheduler;
-    private final long pauseNs;
+    private final Timetable timetable;
     private final Workloads.Job job;
-    /** Null if every new owner starts with a run. */
-    private final @Nullable LastRun lastRun;
 
     private final Map<Partition, Schedule> schedules = new ConcurrentHashMap<>();
     /** The newest ownership of each partition with a run in progress. A run can outlast its own, and the next one may be on this broker too. */
@@ -35,81 +31,94 @@ final class PeriodicWorkload implements Workload {
 
     private record Schedule(Ownership ownership, Future<?> runs) {}
 
-    PeriodicWorkload(ScheduledExecutorService scheduler, Duration pause, Workloads.Job job, @Nullable LastRun lastRun) {
-        if (pause.isNegative() || pause.isZero()) {
-            throw new IllegalArgumentException(
-                    "The pause of a periodic job is " + pause + "; specify a positive duration.");
-        }
+    PeriodicWorkload(ScheduledExecutorService scheduler, Timetable timetable, Workloads.Job job) {
         this.scheduler = Objects.requireNonNull(scheduler, "the scheduler");
-        this.pauseNs = TimeUnit.NANOSECONDS.convert(pause);
+        this.timetable = timetable;
         this.job = Objects.requireNonNull(job, "the job");
-        this.lastRun = lastRun;
     }
 
     @Override
     public void lead(Ownership ownership) {
         running.replace(ownership.partition(), ownership);
-        long delayNs = lastRun == null
-                ? 0
-                : lastRun.rest(ownership, Duration.ofNanos(pauseNs)).toNanos();
+        Duration delay = timetable.lead(ownership);
         // Atomic, because the first run may reschedule at once.
-        schedules.compute(ownership.partition(), (partition, earlier) -> schedule(ownership, delayNs));
+        schedules.compute(ownership.partition(), (partition, earlier) -> schedule(ownership, delay));
     }
 
-    private Schedule schedule(Ownership ownership, long delayNs) {
+    private Schedule schedule(Ownership ownership, Duration delay) {
         return new Schedule(
                 ownership,
-                scheduler.scheduleWithFixedDelay(() -> run(ownership), delayNs, pauseNs, TimeUnit.NANOSECONDS));
+                scheduler.scheduleWithFixedDelay(
+                        () -> attempt(ownership),
+                        TimeUnit.NANOSECONDS.convert(delay),
+                        TimeUnit.NANOSECONDS.convert(timetable.pause()),
+                        TimeUnit.NANOSECONDS));
     }
 
-    private void run(Ownership ownership) {
+    private void attempt(Ownership ownership) {
         // A hand-over would wait for a run that begins just before the revoke, or during beforeRelease.
         boolean isRevoked = ownership instanceof OwnershipHandle handle && !handle.admitsJob();
         if (isRevoked || running.putIfAbsent(ownership.partition(), ownership) != null) {
             return;
         }
+        Duration delay = null;
+        try {
+            delay = timetable.untilDue(ownership);
+            if (delay == null || delay.isZero()) {
+                delay = run(ownership) ? timetable.untilDue(ownership) : timetable.afterRejection();
+            }
+        } catch (Throwable e) { // from the application's schedule
+            delay = null;
+            failed(ownership, e);
+        } finally {
+            running.remove(ownership.partition());
+        }
+        if (delay != null) {
+            reschedule(ownership, delay);
+        }
+    }
+
+    /** Returns false if the guard has rejected the run. */
+    private boolean run(Ownership ownership) {
         AtomicBoolean hasStarted = new AtomicBoolean();
         try {
             ownership.guard(() -> {
                 hasStarted.set(true);
-                job.run(ownership);
-                if (lastRun != null) {
-                    lastRun.save(ownerAfterRun(ownership));
-                }
+                timetable.run(job, ownership, () -> ownerAfterRun(ownership));
                 return true;
             });
             report(ownership, null);
         } catch (Throwable e) { // an Error too: the scheduler would silently end the schedule
-            if (lastRun != null && !hasStarted.get()) {
-                reschedule(ownership, Math.min(pauseNs, RETRY_NS)); // a suspension must not cost a whole pause
-            } else if (!(e instanceof NotOwnerException) || ownership.isValid()) {
-                Throwable failure = ApplicationFailure.of(e);
-                LOG.warn(
-                        "The periodic job of {} failed; it runs again after its pause", ownership.partition(), failure);
-                report(ownership, failure.toString());
+            if (!(e instanceof NotOwnerException) || (hasStarted.get() && ownership.isValid())) {
+                failed(ownership, e);
             }
-        } finally {
-            running.remove(ownership.partition());
         }
+        return hasStarted.get();
+    }
+
+    private static void failed(Ownership ownership, Throwable thrown) {
+        Throwable failure = ApplicationFailure.of(thrown);
+        LOG.warn("The periodic job of {} failed; it runs again when it is next due", ownership.partition(), failure);
+        report(ownership, failure.toString());
     }
 
     /** If a hand-over was cancelled during the run, this broker has a new ownership. That one saves, and its pause starts now. */
     private Ownership ownerAfterRun(Ownership ran) {
         Ownership newest = running.getOrDefault(ran.partition(), ran);
         if (newest != ran) {
-            reschedule(newest, pauseNs);
+            reschedule(newest, timetable.pause());
         }
         return newest;
     }
 
     /** Does nothing if the ownership was released. */
-    private void reschedule(Ownership ownership, long delayNs) {
+    private void reschedule(Ownership ownership, Duration delay) {
         schedules.compute(ownership.partition(), (partition, schedule) -> {
             if (schedule == null || schedule.ownership() != ownership || scheduler.isShutdown()) {
                 return schedule;
             }
             schedule.runs().cancel(false);
-            return schedule(ownership, delayNs);
+            return schedule(ownership, delay);
         });
     }
 
@@ -125,5 +134,6 @@ final class PeriodicWorkload implements Workload {
         if (schedule != null) {
             schedule.runs().cancel(false);
         }
+        timetable.release(ownership);
     }
 }

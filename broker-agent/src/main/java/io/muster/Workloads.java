@@ -10,8 +10,11 @@ import io.muster.agent.work.Forwarding;
 import io.muster.agent.work.Restricted;
 import io.muster.metadata.image.broker.HandledResources;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -34,7 +37,15 @@ public final class Workloads {
      * if one of the workloads is.
      */
     public static Workload byResource(Map<String, Workload> workloads) {
-        return new ByResource(workloads);
+        if (workloads.isEmpty()) {
+            throw new IllegalArgumentException("No workload given; specify at least one resource.");
+        }
+        return new ByResource(workloads, null);
+    }
+
+    /** @param others gets the remaining resources that it handles; null for none */
+    static Workload byResource(Map<String, Workload> workloads, @Nullable Workload others) {
+        return workloads.isEmpty() && others != null ? others : new ByResource(workloads, others);
     }
 
     /**
@@ -60,7 +71,7 @@ public final class Workloads {
      * @since 0.2.0
      */
     public static Workload periodic(ScheduledExecutorService scheduler, Duration pause, Job job) {
-        return new PeriodicWorkload(scheduler, pause, job, null);
+        return new PeriodicWorkload(scheduler, new PauseTimetable(pause, null), job);
     }
 
     /**
@@ -77,8 +88,76 @@ public final class Workloads {
      * @since 0.4.0
      */
     public static Workload periodicWithCheckpoint(ScheduledExecutorService scheduler, Duration pause, Job job) {
-        return new PeriodicWorkload(scheduler, pause, job, new LastRun(InstantSource.system()));
+        return new PeriodicWorkload(scheduler, new PauseTimetable(pause, new JobCheckpoints()), job);
     }
+
+    /**
+     * Like {@link #periodic(ScheduledExecutorService, Duration, Job)}, at the times of a schedule. Nothing is stored, so each new owner begins
+     * with {@link Schedule#first}, and a run that is due during a change of owner may be skipped or repeated.
+     *
+     * @since 0.5.0
+     */
+    public static Workload periodic(ScheduledExecutorService scheduler, Schedule schedule, Job job) {
+        return new PeriodicWorkload(scheduler, new CalendarTimetable(schedule, InstantSource.system(), null), job);
+    }
+
+    /**
+     * Like {@link #periodic(ScheduledExecutorService, Duration, Job)}, at the times of a schedule that continues across restarts and changes of
+     * owner. The last {@link Run} is the partition's {@linkplain Ownership#saveCheckpoint checkpoint}, so the job must not save one itself.
+     * A time that has passed is due immediately, so a run whose owner has died is late, not skipped.
+     *
+     * <p>A run is repeated only if its broker fails or loses the partition before the save commits. A run that throws counts as done. The
+     * brokers' clocks may differ by up to five minutes; a stored run that is further ahead starts the schedule again.
+     * An upgraded cluster may need {@code muster features finalize} first. Until then nothing is stored, and a warning is logged.
+     *
+     * @since 0.5.0
+     */
+    public static Workload periodicWithCheckpoint(ScheduledExecutorService scheduler, Schedule schedule, Job job) {
+        return new PeriodicWorkload(
+                scheduler, new CalendarTimetable(schedule, InstantSource.system(), new JobCheckpoints()), job);
+    }
+
+    /**
+     * The times at which a job runs. It is called on a thread of the job's scheduler. If it throws, that counts as a failed run, and it is called
+     * again after a second.
+     *
+     * <pre>{@code
+     * Schedule hourly = last -> last.start().truncatedTo(ChronoUnit.HOURS).plus(1, ChronoUnit.HOURS);
+     * }</pre>
+     *
+     * @since 0.5.0
+     */
+    @FunctionalInterface
+    public interface Schedule {
+        /**
+         * When the run after {@code last} is due. Derive it from {@code last}, not from the current time, or a failover may skip a run. Counted
+         * from {@link Run#start}, missed times become one run. Counted from {@link Run#due}, each gets its own.
+         *
+         * @return null if there is no further run
+         */
+        @Nullable
+        Instant next(Run last);
+
+        /**
+         * When the first run is due. By default, that is as after a run at {@code since}.
+         *
+         * @param since when the job was first led
+         * @return null if there is no run
+         */
+        default @Nullable Instant first(Instant since) {
+            return next(new Run(since, since, since));
+        }
+    }
+
+    /**
+     * One run of a job with a {@link Schedule}, by the wall clock of the broker that made it.
+     *
+     * @param due the time that the schedule gave for it
+     * @param start when it started; not before {@code due}
+     * @param end when it returned or threw; not before {@code start}
+     * @since 0.5.0
+     */
+    public record Run(Instant due, Instant start, Instant end) {}
 
     /**
      * The work of a {@link #periodic} workload.
@@ -213,16 +292,15 @@ public final class Workloads {
 
     private static final class ByResource implements Forwarding {
         private final Map<String, Workload> workloads;
+        private final @Nullable Workload others;
 
-        ByResource(Map<String, Workload> workloads) {
-            if (workloads.isEmpty()) {
-                throw new IllegalArgumentException("No workload given; specify at least one resource.");
-            }
+        ByResource(Map<String, Workload> workloads, @Nullable Workload others) {
             this.workloads = new TreeMap<>(workloads);
+            this.others = others;
         }
 
         private Workload of(Partition partition) {
-            Workload workload = workloads.get(partition.resource());
+            Workload workload = targetOf(partition);
             if (workload == null) {
                 throw new IllegalStateException("This broker has no workload for the resource " + partition.resource()
                         + ", only for " + String.join(", ", workloads.keySet()));
@@ -257,7 +335,11 @@ public final class Workloads {
         /** Tells each workload once, also after another one has failed. */
         private void tellAll(Event event) throws Exception {
             Exception failure = null;
-            for (Workload each : workloads.values().stream().distinct().toList()) {
+            List<Workload> all = new ArrayList<>(workloads.values());
+            if (others != null) {
+                all.add(others);
+            }
+            for (Workload each : all.stream().distinct().toList()) {
                 try {
                     event.tell(each);
                 } catch (Exception e) {
@@ -291,12 +373,19 @@ public final class Workloads {
 
         @Override
         public HandledResources handled() {
-            return HandledResources.only(workloads.keySet());
+            HandledResources rest = others == null ? HandledResources.NONE : Restricted.of(others);
+            if (workloads.isEmpty() || rest.equals(HandledResources.ALL)) {
+                return rest;
+            }
+            Set<String> names = new HashSet<>(rest.names());
+            names.addAll(workloads.keySet());
+            return HandledResources.only(names);
         }
 
         @Override
         public @Nullable Workload targetOf(Partition partition) {
-            return workloads.get(partition.resource());
+            Workload named = workloads.get(partition.resource());
+            return named == null ? others : named;
         }
 
         @Override
@@ -315,7 +404,7 @@ public final class Workloads {
         }
 
         @Override
-        public String unhealthyReason() {
+        public @Nullable String unhealthyReason() {
             Set<Workload> asked = new HashSet<>();
             for (Map.Entry<String, Workload> each : workloads.entrySet()) {
                 String reason = asked.add(each.getValue()) ? each.getValue().unhealthyReason() : null;
@@ -323,7 +412,7 @@ public final class Workloads {
                     return each.getKey() + ": " + reason;
                 }
             }
-            return "";
+            return others == null ? "" : others.unhealthyReason();
         }
     }
 }

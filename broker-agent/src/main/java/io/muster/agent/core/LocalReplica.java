@@ -81,8 +81,8 @@ final class LocalReplica {
         }
     }
 
-    void follow(Assignment assignment, int me) {
-        retarget(target.next(assignment, me));
+    void follow(Assignment assignment, int me, Map<String, String> tags) {
+        retarget(target.next(assignment, me).forProcessWith(tags));
         PartitionState state = assignment.state();
         if (copy != null && state != null) {
             copy.follow(state, target.unconfirmed(), me);

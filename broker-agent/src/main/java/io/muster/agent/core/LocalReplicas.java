@@ -21,6 +21,7 @@ import java.util.Set;
 /** Keeps the replicas of this broker in line with the image, and passes those that a change concerns to {@link ReplicaSteps}. Not thread-safe. */
 final class LocalReplicas {
     private final int me;
+    private final Map<String, String> tags;
     private final OwnershipHandle.Host host;
     private final ReplicaSteps steps;
     private final Map<Partition, LocalReplica> replicas;
@@ -37,11 +38,13 @@ final class LocalReplicas {
 
     LocalReplicas(
             OwnershipHandle.Host host,
+            Map<String, String> tags,
             ReplicaSteps steps,
             ReplicatedReplicas replicated,
             CopyInventory inventory,
             AgentListener listener) {
         this.me = host.nodeId();
+        this.tags = tags;
         this.host = host;
         this.steps = steps;
         this.replicas = steps.replicas();
@@ -156,7 +159,7 @@ final class LocalReplicas {
             if (state != null && state.resource().isDurable()) {
                 inventory.attach(replica);
             }
-            replica.follow(assignment, me);
+            replica.follow(assignment, me, tags);
             replicated.follow(replica, state);
             touched.add(replica);
         }

@@ -2,6 +2,7 @@ package io.muster.agent.core;
 
 import io.muster.log.v1.OwnershipMode;
 import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.broker.CodeTags;
 import io.muster.metadata.image.resource.Resource;
 import java.time.Duration;
 import java.util.Map;
@@ -64,6 +65,14 @@ record ReplicaTarget(
             return Membership.NONE;
         }
         return state.isReady(me) ? Membership.READY : state.isAdding(me) ? Membership.ADDING : Membership.NOT_READY;
+    }
+
+    /** A replica of an earlier process stays here while no broker has its code. This application must get no call for it. */
+    ReplicaTarget forProcessWith(Map<String, String> tags) {
+        return resource != null && CodeTags.lacksAny(tags, resource.requiredTags())
+                ? new ReplicaTarget(
+                        resource, Membership.NONE, leaderEpoch, leads() ? Duty.NONE : duty, strikes, unconfirmed)
+                : this;
     }
 
     ReplicaTarget unassigned() {

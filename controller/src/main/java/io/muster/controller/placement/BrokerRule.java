@@ -1,6 +1,7 @@
 package io.muster.controller.placement;
 
 import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.image.broker.HandledResources;
 
 /** The rules that hold in every cluster. */
 enum BrokerRule implements PlacementRule {
@@ -109,7 +110,7 @@ enum BrokerRule implements PlacementRule {
             if (standing.handles()) {
                 return "handles this resource";
             }
-            return standing.broker().workload().names().isEmpty()
+            return standing.broker().workload().equals(HandledResources.NONE)
                     ? "runs no application"
                     : "does not handle this resource";
         }

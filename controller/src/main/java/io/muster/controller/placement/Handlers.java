@@ -2,6 +2,7 @@ package io.muster.controller.placement;
 
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.image.broker.CodeTags;
 import io.muster.metadata.image.broker.HandledResources;
 import io.muster.metadata.image.resource.Resource;
 import java.util.ArrayList;
@@ -32,7 +33,13 @@ public final class Handlers {
     }
 
     public boolean handles(Broker broker, Resource resource) {
-        return !isRestricted(broker) || !(isIdle(broker) || broker.workload().excludes(resource.name()));
+        return hasCode(broker, resource)
+                && (!isRestricted(broker)
+                        || !(isIdle(broker) || broker.workload().excludes(resource.name())));
+    }
+
+    private static boolean hasCode(Broker broker, Resource resource) {
+        return !CodeTags.lacksAny(broker.configuredTags(), resource.requiredTags());
     }
 
     /** For a single question. */
@@ -40,10 +47,10 @@ public final class Handlers {
         Broker broker = image.broker(id).orElseThrow();
         return isIdle(broker)
                 ? new Handlers(image).handles(broker, resource)
-                : !broker.workload().excludes(resource.name());
+                : hasCode(broker, resource) && !broker.workload().excludes(resource.name());
     }
 
-    /** False if the broker handles every resource. */
+    /** False if the broker handles every resource whose {@link CodeTags} it has. */
     public boolean isRestricted(Broker broker) {
         return isAnyRestricted()
                 && (isIdle(broker) ? excludesIdle : !broker.workload().names().isEmpty());

@@ -38,7 +38,8 @@ final class UnhandledReplicas {
     }
 
     private boolean hasUnhandled(Broker broker) {
-        return brokers.handlers().isRestricted(broker)
+        return (brokers.handlers().isRestricted(broker)
+                        || !image.resourceIndex().optional().isEmpty())
                 && image.resourcesOn(broker.id()).stream()
                         .anyMatch(resource -> !brokers.handlers().handles(broker, resource));
     }

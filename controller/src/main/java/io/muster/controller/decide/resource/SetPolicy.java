@@ -15,6 +15,7 @@ import io.muster.log.v1.Record;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.MetadataSize;
 import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.broker.CodeTags;
 import io.muster.metadata.image.resource.Affinity;
 import io.muster.metadata.image.resource.Resource;
 import io.muster.metadata.image.resource.ResourcePolicy;
@@ -78,7 +79,10 @@ public record SetPolicy(AlterResourceRequest request) implements AdminCommand<Cr
         Feature.requireFor(failures, image.formatLevel());
         Resource altered = old.with(new ResourcePolicy(
                 replicas,
-                request.hasRequiredTags() ? request.getRequiredTags().getTagsMap() : old.requiredTags(),
+                request.hasRequiredTags()
+                        ? CodeTags.replaceOthers(
+                                old.requiredTags(), request.getRequiredTags().getTagsMap())
+                        : old.requiredTags(),
                 request.hasProofOfDeath()
                         ? request.getProofOfDeath()
                         : old.policy().proofOfDeath(),

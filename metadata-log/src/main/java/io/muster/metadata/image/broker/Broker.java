@@ -77,7 +77,10 @@ public record Broker(
 
     /** Labels that a resource may require. */
     public Map<String, String> tags() {
-        return orders.traits().hasTags() ? orders.traits().getTags().getTagsMap() : configuredTags;
+        return orders.traits().hasTags()
+                ? CodeTags.replaceOthers(
+                        configuredTags, orders.traits().getTags().getTagsMap())
+                : configuredTags;
     }
 
     /** True if it has all of {@code wanted}, with the same values. */

@@ -30,6 +30,16 @@ public record Resource(
     /** Most partitions of one resource. */
     public static final int PARTITIONS_MAX = 1_000_000;
 
+    /** The reserved property that makes a resource {@linkplain #isOptional optional}. */
+    public static final String OPTIONAL_PROPERTY = "muster.optional";
+
+    /** True for a stateless singleton that need not be served while no running broker can run it. */
+    public boolean isOptional() {
+        return partitions == 1
+                && !isDurable()
+                && "true".equals(policy.properties().get(OPTIONAL_PROPERTY));
+    }
+
     /** Wanted replicas of each partition. */
     public int replicationFactor() {
         return policy.replicationFactor();

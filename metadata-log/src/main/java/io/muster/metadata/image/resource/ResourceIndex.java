@@ -23,6 +23,7 @@ public final class ResourceIndex {
     private final ResourceGroups byAvoided;
     private final ResourceGroups byReplacementDelay;
     private final ResourceGroups paused;
+    private final ResourceGroups optional;
 
     private ResourceIndex() {
         partitions = 0;
@@ -35,6 +36,7 @@ public final class ResourceIndex {
         byAvoided = ResourceGroups.EMPTY;
         byReplacementDelay = ResourceGroups.EMPTY;
         paused = ResourceGroups.EMPTY;
+        optional = ResourceGroups.EMPTY;
     }
 
     private ResourceIndex(ResourceIndex old, Resource resource, boolean adds) {
@@ -54,6 +56,7 @@ public final class ResourceIndex {
                 ? old.byReplacementDelay.with(failures.getReplacementDelayMs(), resource, adds)
                 : old.byReplacementDelay;
         paused = resource.isPaused() ? old.paused.with(0, resource, adds) : old.paused;
+        optional = resource.isOptional() ? old.optional.with(0, resource, adds) : old.optional;
     }
 
     /** The index after a resource was created ({@code before} is null), changed, or deleted ({@code after} is null). */
@@ -92,6 +95,11 @@ public final class ResourceIndex {
     /** Paused resources, by name. */
     public List<Resource> paused() {
         return paused.all();
+    }
+
+    /** {@linkplain Resource#isOptional Optional} resources, by name. */
+    public List<Resource> optional() {
+        return optional.all();
     }
 
     /** The resources with the most partitions, the largest first. */

@@ -1,0 +1,44 @@
+package io.muster.metadata.image.broker;
+
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * The reserved tags that say which code a process has. Operators cannot change them on a broker or a resource. Unlike with other tags, a
+ * broker without one does not lead the replica that it already has. Stateless.
+ */
+public final class CodeTags {
+    private static final String PREFIX = "muster.runs.";
+
+    private CodeTags() {}
+
+    /** The tag of the processes that have the code of this resource. */
+    public static Map<String, String> of(String resource) {
+        return Map.of(PREFIX + resource, "true");
+    }
+
+    /** True if {@code carried} lacks a code tag of {@code required}. */
+    public static boolean lacksAny(Map<String, String> carried, Map<String, String> required) {
+        if (required.isEmpty()) {
+            return false;
+        }
+        for (Map.Entry<String, String> tag : required.entrySet()) {
+            if (tag.getKey().startsWith(PREFIX) && !tag.getValue().equals(carried.get(tag.getKey()))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** The ordinary tags of {@code replacement}, and the code tags of {@code original}. */
+    public static Map<String, String> replaceOthers(Map<String, String> original, Map<String, String> replacement) {
+        Map<String, String> tags = new HashMap<>(replacement);
+        tags.keySet().removeIf(name -> name.startsWith(PREFIX));
+        original.forEach((name, value) -> {
+            if (name.startsWith(PREFIX)) {
+                tags.put(name, value);
+            }
+        });
+        return tags;
+    }
+}
