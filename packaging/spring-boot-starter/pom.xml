@@ -78,6 +78,13 @@
       <artifactId>logback-classic</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- runs the recipe for leader roles -->
+    <dependency>
+      <groupId>org.springframework.integration</groupId>
+      <artifactId>spring-integration-core</artifactId>
+      <version>6.2.11</version>
+      <scope>test</scope>
+    </dependency>
     <!-- reads the application.yaml of the docs -->
     <dependency>
       <groupId>org.yaml</groupId>

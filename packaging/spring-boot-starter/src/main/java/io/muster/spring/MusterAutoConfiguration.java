@@ -12,7 +12,9 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.AnyNestedCondition;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -32,7 +34,7 @@ import org.springframework.util.ClassUtils;
 
 /**
  * Makes an application that has a {@link Workload} bean a member of a cluster. Several such beans share the work: each has the resource of
- * its bean's name.
+ * its bean's name. A method with {@code @Scheduled(scheduler = "muster")} makes it a member too; see {@link MusterSchedulingAutoConfiguration}.
  *
  * <p>The application joins when its context is ready, the web server included, and hands its work over before any of that closes. A bean that takes
  * {@link Muster} or {@link MusterAdmin} makes it join while that bean is made; one that takes an {@code ObjectProvider} of them does not.
@@ -47,9 +49,9 @@ import org.springframework.util.ClassUtils;
  * {@code management.endpoint.health.group.readiness.include} makes a rollout wait for the member, and {@code musterRollout} also for its
  * rollout gate; see {@link RolloutReadiness}.
  */
-@AutoConfiguration
+@AutoConfiguration(after = MusterSchedulingAutoConfiguration.class)
 @ConditionalOnClass(Muster.class)
-@ConditionalOnBean(Workload.class)
+@Conditional(MusterAutoConfiguration.OnWork.class)
 @ConditionalOnProperty(name = "muster.enabled", matchIfMissing = true)
 public class MusterAutoConfiguration {
     /** This application as a member. */
@@ -62,6 +64,7 @@ public class MusterAutoConfiguration {
             ObjectProvider<MeterRegistry> meters,
             ObjectProvider<DataDirectory> data,
             ObjectProvider<MusterCustomizer> customizers,
+            ObjectProvider<MusterScheduler> scheduler,
             ExitHandler onFailure) {
         Muster.Builder builder = MemberProperties.builder(environment)
                 .onFailure(onFailure)
@@ -72,9 +75,14 @@ public class MusterAutoConfiguration {
             builder.workloadName(workloads.keySet().iterator().next());
         }
         customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
+        scheduler.ifAvailable(methods -> methods.declareOn(builder, workloads.keySet()));
         try {
-            return builder.join(
-                    workloads.size() == 1 ? workloads.values().iterator().next() : Workloads.byResource(workloads));
+            return workloads.isEmpty()
+                    ? builder.join()
+                    : builder.join(
+                            workloads.size() == 1
+                                    ? workloads.values().iterator().next()
+                                    : Workloads.byResource(workloads));
         } catch (MusterException e) {
             throw isUnderTest() && !MemberProperties.isDev(environment) ? withAdviceForTests(e) : e;
         }
@@ -117,6 +125,30 @@ public class MusterAutoConfiguration {
     @Bean
     MemberCloser musterCloser() {
         return new MemberCloser();
+    }
+
+    /** True if the application has a workload or a scheduled method. */
+    static final class OnWork extends AnyNestedCondition {
+        OnWork() {
+            super(ConfigurationPhase.REGISTER_BEAN);
+        }
+
+        @ConditionalOnBean(Workload.class)
+        static final class HasWorkload {}
+
+        @Conditional(OnScheduledMethod.class)
+        static final class HasScheduledMethod {}
+    }
+
+    /** True if scheduling is enabled, and a method names Muster's scheduler. */
+    static final class OnScheduledMethod implements Condition {
+        @Override
+        public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+            ConfigurableListableBeanFactory beans = context.getBeanFactory();
+            return beans != null
+                    && beans.containsBeanDefinition(MusterSchedulingAutoConfiguration.SCHEDULER_BEAN)
+                    && !ScheduledMethod.findAll(beans, context.getEnvironment()).isEmpty();
+        }
     }
 
     /** True if the application lists {@code musterReadiness} in its readiness group. */

@@ -1,0 +1,128 @@
+package io.muster.spring;
+
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.core.MethodIntrospector;
+import org.springframework.core.ReactiveAdapterRegistry;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.annotation.AnnotationUtils;
+import org.springframework.core.env.Environment;
+import org.springframework.scheduling.annotation.Async;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.annotation.Schedules;
+import org.springframework.util.StringValueResolver;
+
+/**
+ * A method of a bean that names Muster's scheduler.
+ *
+ * @param annotations those that name it
+ * @param resource the name of the job in the cluster
+ */
+record ScheduledMethod(String bean, Class<?> type, Method method, List<Scheduled> annotations, String resource) {
+    private static final String SCHEDULER = "muster";
+    private static final String NAMED = SCHEDULER + ":";
+
+    /** Reads only bean definitions: the member may join before the beans exist, and must know its jobs by then. */
+    static List<ScheduledMethod> findAll(ConfigurableListableBeanFactory beans, Environment environment) {
+        List<ScheduledMethod> found = new ArrayList<>();
+        for (String bean : beans.getBeanDefinitionNames()) {
+            Class<?> type = typeOf(bean, beans);
+            if (type != null) {
+                annotated(type, environment)
+                        .forEach((method, annotations) -> found.add(new ScheduledMethod(
+                                bean, type, method, annotations, nameOf(bean, method, annotations, environment))));
+            }
+        }
+        found.sort(Comparator.comparing(ScheduledMethod::resource));
+        return found;
+    }
+
+    private static @Nullable Class<?> typeOf(String bean, ConfigurableListableBeanFactory beans) {
+        try {
+            return beans.getBeanDefinition(bean).isAbstract() ? null : beans.getType(bean, false);
+        } catch (RuntimeException | LinkageError e) {
+            return null; // Spring reports this if the bean is ever created
+        }
+    }
+
+    private static Map<Method, List<Scheduled>> annotated(Class<?> type, Environment environment) {
+        if (!AnnotationUtils.isCandidateClass(type, List.of(Scheduled.class, Schedules.class))) {
+            return Map.of();
+        }
+        MethodIntrospector.MetadataLookup<List<Scheduled>> lookup = method -> {
+            List<Scheduled> ours =
+                    AnnotatedElementUtils.getMergedRepeatableAnnotations(method, Scheduled.class, Schedules.class)
+                            .stream()
+                            .filter(annotation -> isMuster(annotation.scheduler(), environment))
+                            .toList();
+            return ours.isEmpty() ? null : ours;
+        };
+        try {
+            return MethodIntrospector.selectMethods(type, lookup);
+        } catch (IllegalStateException | LinkageError e) {
+            return Map.of(); // it refers to a missing class
+        }
+    }
+
+    static boolean isMuster(@Nullable String scheduler, Environment environment) {
+        String resolved = scheduler == null ? "" : environment.resolvePlaceholders(scheduler);
+        return resolved.equals(SCHEDULER) || resolved.startsWith(NAMED);
+    }
+
+    private static String nameOf(String bean, Method method, List<Scheduled> annotations, Environment environment) {
+        return annotations.stream()
+                .map(annotation -> environment.resolvePlaceholders(annotation.scheduler()))
+                .filter(scheduler -> scheduler.startsWith(NAMED))
+                .map(scheduler -> scheduler.substring(NAMED.length()))
+                .findFirst()
+                .orElse((bean + "." + method.getName()).replaceAll("[^a-zA-Z0-9._-]", "_"));
+    }
+
+    /** @throws IllegalStateException if it cannot run once in the cluster */
+    void checkSupported(ConfigurableListableBeanFactory beans) {
+        if (!beans.getMergedBeanDefinition(bean).isSingleton()) {
+            throw unsupported("its bean is not a singleton. Move the method to one");
+        }
+        if (AnnotatedElementUtils.hasAnnotation(method, Async.class)
+                || AnnotatedElementUtils.hasAnnotation(type, Async.class)) {
+            throw unsupported(
+                    "it is @Async, so Muster cannot know when a run ends. Remove @Async; the method gets its own thread");
+        }
+        if (method.getParameterCount() > 0
+                || ReactiveAdapterRegistry.getSharedInstance().getAdapter(method.getReturnType()) != null) {
+            throw unsupported(
+                    "it is reactive, suspends or has parameters. Use a method without parameters that blocks until its work is done");
+        }
+        if (annotations.size() > 1
+                && (annotations.stream()
+                                .anyMatch(annotation -> annotation.cron().isEmpty())
+                        || annotations.stream()
+                                        .map(Scheduled::scheduler)
+                                        .distinct()
+                                        .count()
+                                > 1)) {
+            throw unsupported(
+                    "several schedules of one method must all be cron expressions with the same scheduler. Use a method for each");
+        }
+    }
+
+    /** True if each of its cron expressions is "-". */
+    boolean isDisabled(StringValueResolver values) {
+        return annotations.stream()
+                .allMatch(annotation -> Scheduled.CRON_DISABLED.equals(values.resolveStringValue(annotation.cron())));
+    }
+
+    IllegalStateException unsupported(String reason) {
+        return new IllegalStateException("Muster cannot schedule " + this + ": " + reason + ".");
+    }
+
+    @Override
+    public String toString() {
+        return "the method " + method.getName() + " of the bean '" + bean + "'";
+    }
+}
