@@ -122,6 +122,7 @@ final class VitalsReport {
                 .setRecentGiveUps(countSince(giveUpsNs, nowNs - GIVE_UP_WINDOW_NS))
                 .addAllNeverServed(neverServed.report(nowNs))
                 .setRollout(rollout.status())
+                .setHonorsCodeTags(true)
                 .setLastGiveUp(giveUpsNs.isEmpty() ? "" : lastGiveUp)
                 .build();
         if (sent == null && ofController.getFailuresCount() + ofController.getPendingCount() > 0) {

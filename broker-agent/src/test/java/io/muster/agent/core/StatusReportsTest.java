@@ -267,6 +267,7 @@ class StatusReportsTest {
                         .setDataFreeBytes(5)
                         .setDataTotalBytes(100)
                         .setRollout(rig.core.rollout())
+                        .setHonorsCodeTags(true)
                         .build());
     }
 

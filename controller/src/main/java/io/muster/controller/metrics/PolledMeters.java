@@ -3,6 +3,7 @@ package io.muster.controller.metrics;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.muster.controller.placement.Dormancy;
 import io.muster.controller.runtime.ControllerRuntime;
 import io.muster.log.v1.BrokerState;
 import io.muster.metadata.image.MetadataImage;
@@ -66,11 +67,11 @@ record PolledMeters(MeterRegistry registry, ControllerRuntime controller) {
                     .register(registry);
         }
         partitions("all", i -> i.partitionCount());
-        partitions("leaderless", i -> i.sets().leaderlessCount() - i.pausedLeaderlessCount());
-        partitions("paused", MetadataImage::pausedLeaderlessCount);
+        partitions("leaderless", i -> i.sets().leaderlessCount() - Dormancy.restingCount(i));
+        partitions("paused", Dormancy::restingCount);
         partitions("unsettled", i -> i.sets().unsettledCount());
         partitions("not_preferred", i -> i.sets().notPreferredCount());
-        partitions("not_ready", i -> i.sets().notReadyCount());
+        partitions("not_ready", Dormancy::notReadyCount);
         ScrapedCounts observed = new ScrapedCounts(controller, registry.config().clock());
         partitions("unserved", i -> observed.of(i).getUnserved());
         partitions("unknown", i -> observed.of(i).getUnknown());
@@ -113,7 +114,7 @@ record PolledMeters(MeterRegistry registry, ControllerRuntime controller) {
         Gauge.builder("muster.partitions", controller, u -> count.applyAsDouble(u.image()))
                 .tag("state", state)
                 .description(
-                        "Partitions: all; leaderless; leaderless because their resource is paused; in a hand-over or move; not on "
+                        "Partitions: all; leaderless; leaderless because their resource is paused or dormant; in a hand-over or move; not on "
                                 + "the preferred leader; with an unready replica; under-replicated; with too few ready replicas for a write;"
                                 + " parked, because successive owners failed or died leading them (alert on it: they are unserved until "
                                 + "'muster partitions release'); suspected of causing such failures, including parked ones;"

@@ -1,6 +1,7 @@
 package io.muster.controller.observed;
 
 import io.muster.client.status.RolloutGates;
+import io.muster.controller.placement.Dormancy;
 import io.muster.controller.placement.Evidence;
 import io.muster.controller.placement.Handlers;
 import io.muster.controller.placement.Owners;
@@ -142,6 +143,12 @@ public final class Observation implements Evidence {
                 .filter(gate -> broker(id).isHeard() && RolloutGates.hasFailed(gate));
     }
 
+    @Override
+    public boolean ignoresCodeTags(int id) {
+        BrokerVitals vitals = broker(id).report().vitals();
+        return vitals != null && !vitals.getHonorsCodeTags();
+    }
+
     /** The controller's answer to {@link #neverServed} and to the broker's rollout gate, as fields of a renewal. */
     public LeaseRenewal verdicts(int id) {
         LeaseRenewal.Builder answer = LeaseRenewal.newBuilder();
@@ -185,7 +192,7 @@ public final class Observation implements Evidence {
             return Service.PAUSED;
         }
         if (partition.leader() == PartitionState.NONE) {
-            return Service.UNSERVED;
+            return Dormancy.isDormant(image, partition) ? Service.PAUSED : Service.UNSERVED;
         }
         return switch (broker(partition.leader()).state(partition)) {
             case SERVING -> Service.SERVED;
@@ -212,7 +219,7 @@ public final class Observation implements Evidence {
                 copies++;
             }
         }
-        return copies < partition.resource().replicationFactor();
+        return copies < partition.resource().replicationFactor() && !Dormancy.isDormant(image, partition);
     }
 
     /** The partitions that need attention. The cost depends on their number, not on the size of the cluster. */

@@ -1,5 +1,6 @@
 package io.muster.controller.observed;
 
+import io.muster.controller.placement.Dormancy;
 import io.muster.metadata.image.BrokerWork;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionSets;
@@ -41,6 +42,10 @@ public final class ServiceSets {
             if (resource.isShrinking()) {
                 addPaused(resource);
             }
+        }
+        for (PartitionState dormant : Dormancy.partitions(image)) {
+            paused.add(dormant.slot());
+            underReplicated.remove(dormant.slot());
         }
         unserved.andNot(paused);
         RoaringBitmap doubtful = grants == null ? new RoaringBitmap() : grants.slots();

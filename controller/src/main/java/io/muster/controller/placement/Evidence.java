@@ -72,6 +72,11 @@ public interface Evidence {
         return Optional.empty();
     }
 
+    /** True if the broker runs a release that would give its application a replica without the resource's code. */
+    default boolean ignoresCodeTags(int broker) {
+        return false;
+    }
+
     default Owners owners() {
         return Owners.NONE;
     }

@@ -95,6 +95,11 @@ public final class PartitionSets {
         return new BrokerWork.SlotIterator(belowMinReady.getIntIterator());
     }
 
+    /** See {@link #notReady}. */
+    public boolean isNotReady(int slot) {
+        return notReady.contains(slot);
+    }
+
     public int underReplicatedCount() {
         return underReplicated.getCardinality();
     }

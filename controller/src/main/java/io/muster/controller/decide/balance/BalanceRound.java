@@ -54,6 +54,7 @@ final class BalanceRound implements ClusterPlan.Proposals {
     private final MoveReview review;
     private final SurplusReplicas surplus;
     private final UnhandledReplicas unhandled;
+    private final DormantReplicas dormant;
     private final LeaderReturns returns;
     private final boolean movesBusy;
     private final List<Record> cleared = new ArrayList<>();
@@ -82,6 +83,7 @@ final class BalanceRound implements ClusterPlan.Proposals {
         this.review = new MoveReview(image, transitions);
         this.surplus = new SurplusReplicas(image, transitions);
         this.unhandled = new UnhandledReplicas(image, transitions);
+        this.dormant = new DormantReplicas(image, transitions);
         this.returns = new LeaderReturns(image, transitions, throttle);
         for (Suspect suspect : image.suspects()) {
             if (Suspicions.isStale(suspect, balance.parking(), context.clockMs())) {
@@ -126,6 +128,7 @@ final class BalanceRound implements ClusterPlan.Proposals {
 
     private void meetAllNeeds() {
         unhandled.takeAll();
+        dormant.relocateAll();
         followAnchors(this::isLeftBehind, false);
         repair();
         evacuate();
@@ -384,6 +387,7 @@ final class BalanceRound implements ClusterPlan.Proposals {
         addCount(parts, added, "replica", "added");
         addCount(parts, surplus.dropped(), "replica", "dropped");
         addCount(parts, unhandled.taken(), "partition", "taken from brokers that cannot run them");
+        addCount(parts, dormant.relocated(), "dormant replica", "relocated");
         addCount(parts, paused, "partition", "paused");
         addCount(parts, moved, "replica", "started to move");
         addCount(parts, transitions.tally().finishedMoves(), "move", "finished");

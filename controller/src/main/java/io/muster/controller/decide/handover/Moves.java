@@ -126,6 +126,12 @@ public final class Moves {
         return isAllowed;
     }
 
+    /** Puts a replica on another broker at once. Only for a stateless partition without an owner. */
+    public void relocate(PartitionState state, int from, int to) {
+        int[] replicas = Arrays.stream(state.replicas()).map(id -> id == from ? to : id).toArray();
+        transitions.put(state.edit().replicas(replicas).build());
+    }
+
     /** Records a new state after the next step of its move, if it is in one and the step can be taken. */
     public void settle(PartitionState wanted) {
         PartitionState state = transitions.protect(wanted);

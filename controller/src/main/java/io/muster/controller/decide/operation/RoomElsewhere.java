@@ -2,6 +2,7 @@ package io.muster.controller.decide.operation;
 
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.placement.BrokerIndex;
+import io.muster.controller.placement.Dormancy;
 import io.muster.controller.placement.Question;
 import io.muster.log.v1.OperationRecord;
 import io.muster.metadata.image.MetadataImage;
@@ -60,7 +61,7 @@ final class RoomElsewhere {
         }
         int needed = leaving.stream()
                 .mapToInt(broker -> (int) image.partitionsOn(broker.id())
-                        .filter(state -> state.keeps(broker.id()))
+                        .filter(state -> state.keeps(broker.id()) && !Dormancy.isDormant(image, state))
                         .count())
                 .sum();
         long room = brokers.roomFor(
@@ -96,9 +97,11 @@ final class RoomElsewhere {
         return Optional.empty();
     }
 
+    /** Without the dormant ones: any broker can hold their replicas. */
     private static List<Resource> resourcesOf(MetadataImage image, List<Broker> brokers) {
         Set<Resource> resources = new TreeSet<>(Comparator.comparing(Resource::name));
         brokers.forEach(broker -> resources.addAll(image.resourcesOn(broker.id())));
+        Dormancy.partitions(image).forEach(state -> resources.remove(state.resource()));
         return List.copyOf(resources);
     }
 }

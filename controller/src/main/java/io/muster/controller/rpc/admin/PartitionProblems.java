@@ -2,6 +2,7 @@ package io.muster.controller.rpc.admin;
 
 import io.muster.controller.observed.Observation;
 import io.muster.controller.observed.ServiceHistory;
+import io.muster.controller.placement.Dormancy;
 import io.muster.controller.rpc.View;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
@@ -37,12 +38,12 @@ final class PartitionProblems {
             case PARKED -> image.parkedCount();
             case UNSETTLED -> image.sets().unsettledCount();
             case BELOW_MIN_READY -> image.sets().belowMinReadyCount();
-            default -> image.sets().notReadyCount();
+            default -> Dormancy.notReadyCount(image);
         };
     }
 
     private static int leaderless(MetadataImage image) {
-        int count = image.sets().leaderlessCount() - image.pausedLeaderlessCount();
+        int count = image.sets().leaderlessCount() - Dormancy.restingCount(image);
         for (Suspect suspect : image.suspects()) {
             count -= suspect.parked()
                             && !image.partitionAt(suspect.slot()).resource().isPaused()
@@ -73,11 +74,13 @@ final class PartitionProblems {
                 switch (kind) {
                     case LEADERLESS ->
                         at(image, image.sets().leaderless())
-                                .filter(state -> image.mayBeLed(state) && !state.isHandingOver());
+                                .filter(state -> image.mayBeLed(state)
+                                        && !state.isHandingOver()
+                                        && !Dormancy.isDormant(image, state));
                     case PARKED -> at(image, image.sets().leaderless()).filter(state -> image.isParked(state.slot()));
                     case UNSETTLED -> at(image, image.sets().unsettled());
                     case BELOW_MIN_READY -> at(image, image.sets().belowMinReady());
-                    default -> at(image, image.sets().notReady());
+                    default -> at(image, image.sets().notReady()).filter(state -> !Dormancy.isDormant(image, state));
                 };
         return found.limit(EXAMPLES)
                 .map(state -> View.partition(observation, state))

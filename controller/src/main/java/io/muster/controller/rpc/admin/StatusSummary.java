@@ -11,6 +11,7 @@ import io.muster.controller.liveness.BrokerLiveness;
 import io.muster.controller.liveness.LivenessSettings;
 import io.muster.controller.observed.Observation;
 import io.muster.controller.observed.ServiceHistory;
+import io.muster.controller.placement.Dormancy;
 import io.muster.controller.rpc.View;
 import io.muster.controller.rpc.history.RecentChanges;
 import io.muster.controller.runtime.ControllerRuntime;
@@ -175,6 +176,9 @@ public final class StatusSummary implements LogListener {
                 .filter(image.checkpoints()::anyIn)
                 .limit(RESOURCES_SHOWN)
                 .forEach(resource -> status.addPausedCheckpointResources(resource.name()));
+        Dormancy.partitions(image).stream()
+                .limit(RESOURCES_SHOWN)
+                .forEach(state -> status.addDormantResources(state.resource().name()));
         int[] brokers =
                 status.getBrokersList().stream().mapToInt(BrokerInfo::getId).toArray();
         for (Resource resource : image.resourceIndex().largest(RESOURCES_SHOWN)) {

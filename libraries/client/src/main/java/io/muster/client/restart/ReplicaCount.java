@@ -6,6 +6,7 @@ import io.muster.rpc.v1.ListPartitionsReply;
 import io.muster.rpc.v1.PartitionInfo;
 import io.muster.rpc.v1.PartitionStatus;
 import io.muster.rpc.v1.ReplicaStatus;
+import io.muster.rpc.v1.WaitsFor;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -71,7 +72,14 @@ final class ReplicaCount {
     /** Such a replica never becomes ready. An idle broker keeps one only while nobody leads the partition. */
     private boolean isUnhandled(PartitionInfo partition) {
         return workload.excludes(partition.getResource())
+                || isDormant(partition)
                 || (workload.equals(HandledResources.NONE) && partition.getLeader() < 0);
+    }
+
+    /** A paused resource has the same status, but its partitions wait for their resumption. */
+    private static boolean isDormant(PartitionInfo partition) {
+        return partition.getObserved().getService() == PartitionStatus.Service.PAUSED
+                && partition.getWaitsFor() == WaitsFor.NEW_HOST;
     }
 
     /** The log can still list a replica as ready that the new process has not prepared. */

@@ -91,6 +91,7 @@ public final class Findings {
             findings.waitingMoves(report.getCluster());
             findings.paused(report.getCluster().getPausedDurableResourcesList());
             findings.pausedWithCheckpoints(report.getCluster().getPausedCheckpointResourcesList());
+            findings.dormant(report.getCluster().getDormantResourcesList());
             report.getCluster().getTroublesList().forEach(trouble -> findings.partitions(trouble, report.getCluster()));
         }
         findings.nodes(report.getNodesList(), nowMs);
@@ -295,6 +296,19 @@ public final class Findings {
                             + " paused and not served. A restore or a recovery rewinds checkpoints, so check them"
                             + " (docs/checkpoints.md), then run 'muster resources resume'.",
                     "muster checkpoints list " + resources.get(0),
+                    "");
+        }
+    }
+
+    /** A release may remove a job, so this does not change the health. */
+    private void dormant(List<String> resources) {
+        if (!resources.isEmpty()) {
+            add(
+                    HEALTHY,
+                    named("Resource", resources) + (resources.size() == 1 ? " is" : " are")
+                            + " dormant: no running broker has the code. If a release has removed it for good, run"
+                            + " 'muster resources delete " + resources.get(0) + "'.",
+                    "muster resources describe " + resources.get(0),
                     "");
         }
     }

@@ -7,6 +7,7 @@ import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.broker.HandledResources;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.stream.StreamSupport;
 
 /** The part of invariant 13 that concerns workloads: a broker is granted, and is sent, only what its process can run. Stateless. */
@@ -33,10 +34,18 @@ public final class HandledWork {
         }
     }
 
+    /** False if the partition requires a reserved tag that the broker's process has not registered. */
+    public static boolean hasCode(MetadataImage image, int id, PartitionState state) {
+        Map<String, String> own = image.broker(id).map(Broker::configuredTags).orElse(Map.of());
+        return state.resource().requiredTags().keySet().stream()
+                .allMatch(tag -> !tag.startsWith("muster.runs.") || own.containsKey(tag));
+    }
+
     /** Uses none of the controller's rules. */
     public static boolean handles(MetadataImage image, int id, PartitionState state) {
         HandledResources workload = image.broker(id).map(Broker::workload).orElse(HandledResources.UNKNOWN);
         return !workload.excludes(state.resource().name())
+                && hasCode(image, id, state)
                 && !(workload.equals(HandledResources.NONE)
                         && StreamSupport.stream(image.brokers().spliterator(), false)
                                 .anyMatch(Broker::hasApplication));

@@ -481,7 +481,7 @@ public final class SimCluster {
 
     private AgentSettingsBuilder agentSettings(SimNode node) {
         SimMachine machine = node.machine();
-        Settings configured = bugs.agentSettings(settings.broker(node.brokerId, features()));
+        Settings configured = bugs.agentSettings(settings.broker(node.brokerId, node.version(), features()));
         return AgentSettings.builder(
                         settings.clusterId(),
                         node.brokerId,

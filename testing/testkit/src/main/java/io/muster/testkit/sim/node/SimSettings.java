@@ -4,11 +4,14 @@ import io.muster.config.BrokerKeys;
 import io.muster.config.ControllerKeys;
 import io.muster.config.Settings;
 import io.muster.controller.runtime.ControllerSettings;
+import io.muster.metadata.image.broker.CodeTags;
 import io.muster.metadata.image.broker.HandledResources;
 import io.muster.metadata.record.Feature;
 import io.muster.metadata.record.LogCodec;
 import io.muster.testkit.sim.work.SimFeature;
 import io.muster.testkit.sim.work.SimFeatures;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -21,6 +24,9 @@ public final class SimSettings {
 
     /** The end of the name of a version that does not handle the resource "single". */
     public static final String WITHOUT_SINGLE = "-without-single";
+
+    /** The optional singletons. Each version has the code of one, so a deploy removes one and adds the other. */
+    public static final List<String> JOBS = List.of("even-job", "odd-job");
 
     private static final int OLDEST_RELEASED_LEVEL = 2;
 
@@ -58,10 +64,15 @@ public final class SimSettings {
     }
 
     /** The configuration of one broker. */
-    Settings broker(int id, SimFeatures features) {
+    Settings broker(int id, String version, SimFeatures features) {
         Settings settings =
                 features.has(SimFeature.RACKS) ? common.with(BrokerKeys.RACK, "rack-" + rackOf(id)) : common;
-        return hasTags(id, features) ? settings.with(BrokerKeys.TAGS, TAGS) : settings;
+        Map<String, String> tags = new HashMap<>(hasTags(id, features) ? TAGS : Map.of());
+        if (features.has(SimFeature.OPTIONAL_SINGLETONS)
+                && workload(id, version, features).equals(HandledResources.ALL)) {
+            tags.putAll(CodeTags.of(JOBS.get(version.matches(".*[13579]") ? 1 : 0)));
+        }
+        return tags.isEmpty() ? settings : settings.with(BrokerKeys.TAGS, tags);
     }
 
     /** True if the broker has the {@link #TAGS}. */

@@ -12,6 +12,7 @@ import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.resource.Resource;
+import io.muster.testkit.invariant.HandledWork;
 import io.muster.testkit.sim.node.SimBroker;
 import io.muster.testkit.sim.node.SimCluster;
 import io.muster.testkit.sim.node.SimNode;
@@ -114,6 +115,8 @@ final class GroundTruth {
         boolean isUnknowable;
         /** Its leader runs a guarded action, or did until recently. */
         boolean isActing;
+        /** It is an optional singleton without an owner, and no running broker has its code. */
+        boolean isDormant;
 
         PartitionFacts(PartitionState state) {
             this.state = state;
@@ -137,7 +140,9 @@ final class GroundTruth {
         }
 
         boolean isUnderReplicated() {
-            return count(replica -> !replica.isLost, NONE) < state.resource().replicationFactor();
+            return !isDormant
+                    && count(replica -> !replica.isLost, NONE)
+                            < state.resource().replicationFactor();
         }
 
         boolean isFullyReplicated() {
@@ -213,12 +218,26 @@ final class GroundTruth {
                     sampleReplica(
                             name, state, broker(id), facts.replicas.computeIfAbsent(id, unused -> new ReplicaFacts()));
                 }
-                sampleService(name, facts, !resource.isPaused() && !resource.isShrinking());
+                facts.isDormant = state.leader() == NONE
+                        && !state.isHandingOver()
+                        && image.mayBeLed(state)
+                        && isDormantWithout(NONE, state);
+                sampleService(name, facts, !resource.isPaused() && !resource.isShrinking() && !facts.isDormant);
             }
         }
         partitions = existing;
         allHealthyNs =
                 allHealthy.sample(partitions().stream().allMatch(PartitionFacts::isHealthy) ? true : null, nowNs);
+    }
+
+    /** True for an optional singleton whose code no running broker has, apart from {@code id}. */
+    boolean isDormantWithout(int id, PartitionState state) {
+        MetadataImage image = controller.image();
+        return image.resource(state.resource().id()).orElseThrow().isOptional()
+                && image.brokerStream()
+                        .noneMatch(broker -> broker.id() != id
+                                && broker.isUnfenced()
+                                && HandledWork.hasCode(image, broker.id(), state));
     }
 
     BrokerFacts broker(int id) {

@@ -88,7 +88,8 @@ record Mix(
                         SimFeature.SLOW_CALLS,
                         SimFeature.REPORTED_LOADS,
                         SimFeature.HANDLED_RESOURCES,
-                        SimFeature.CHECKPOINTS)),
+                        SimFeature.CHECKPOINTS,
+                        SimFeature.OPTIONAL_SINGLETONS)),
                 0.55,
                 random);
         features.removeAll(INCIDENTAL);
@@ -136,6 +137,9 @@ record Mix(
             features.add(SimFeature.REPORTED_LOADS);
         }
         faults.addAll(subset(ofDecisions, 0.4, random));
+        if (random.nextInt(3) == 0) {
+            features.add(SimFeature.OPTIONAL_SINGLETONS);
+        }
         return of(features, faults, commands).endingWith(incidents);
     }
 

@@ -202,6 +202,7 @@ final class Operator {
             return;
         }
         resources.ensureReplicated(image);
+        resources.ensureJobs(image);
         List<OperatorCommand> group = commands.get(random.nextInt(commands.size()));
         OperatorCommand command = group.get(group.size() == 1 ? 0 : random.nextInt(group.size()));
         requests.as(command, () -> send(command, image));

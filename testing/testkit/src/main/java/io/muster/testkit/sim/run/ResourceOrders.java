@@ -10,6 +10,7 @@ import io.muster.log.v1.OwnershipMode;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.broker.CodeTags;
 import io.muster.metadata.image.resource.Resource;
 import io.muster.metadata.record.Feature;
 import io.muster.rpc.v1.AlterResourceRequest;
@@ -82,6 +83,20 @@ final class ResourceOrders {
         }
     }
 
+    /** Declares the missing optional singletons whose code a broker has, as its member would. */
+    void ensureJobs(MetadataImage image) {
+        for (String job : SimSettings.JOBS) {
+            if (image.resource(job).isEmpty()
+                    && image.brokerStream().anyMatch(broker -> broker.carries(CodeTags.of(job)))) {
+                ask(
+                        request(job, 1, 1, StateKind.STATE_NONE, OwnershipMode.LEASED)
+                                .putAllRequiredTags(CodeTags.of(job))
+                                .putProperties(Resource.OPTIONAL_PROPERTY, "true"),
+                        false);
+            }
+        }
+    }
+
     /** Gives a new resource some of the enabled features. */
     private void addFeatures(CreateResourceRequest.Builder resource) {
         boolean isDurable = resource.getStateKind() == StateKind.STATE_DURABLE;
@@ -151,6 +166,10 @@ final class ResourceOrders {
 
     private void create(CreateResourceRequest.Builder resource, boolean dryRun) {
         addFeatures(resource);
+        ask(resource, dryRun);
+    }
+
+    private void ask(CreateResourceRequest.Builder resource, boolean dryRun) {
         CreateResourceRequest request =
                 resource.setOptions(requests.options().setDryRun(dryRun)).build();
         requests.ask(

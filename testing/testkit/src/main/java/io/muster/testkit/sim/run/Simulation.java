@@ -170,6 +170,7 @@ public final class Simulation {
                             "data", 4 + random.nextInt(6), 2, StateKind.STATE_DURABLE, OwnershipMode.LEASED));
         }
         operator.resources().ensureReplicated(cluster.invariants().image());
+        operator.resources().ensureJobs(cluster.invariants().image());
         cluster.runFor(5 * SECOND);
     }
 

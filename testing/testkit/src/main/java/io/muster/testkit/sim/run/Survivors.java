@@ -179,7 +179,8 @@ final class Survivors {
         return cluster.liveBrokers().stream()
                 .filter(id -> isHealthy(state, id)
                         && HandledWork.handles(image(), id, state)
-                        && (state.resource().requiredTags().isEmpty() || SimSettings.hasTags(id, cluster.features())));
+                        && (!state.resource().requiredTags().equals(SimSettings.TAGS)
+                                || SimSettings.hasTags(id, cluster.features())));
     }
 
     /** True if the broker runs, and has no fault that concerns the partition. */

@@ -34,6 +34,7 @@ import io.muster.testkit.sim.node.SimVoter;
 import io.muster.testkit.sim.run.GroundTruth.BrokerFacts;
 import io.muster.testkit.sim.run.GroundTruth.PartitionFacts;
 import io.muster.testkit.sim.work.DataEvent;
+import io.muster.testkit.sim.work.SimData;
 import io.muster.testkit.sim.work.SimFeature;
 import java.util.List;
 import java.util.Objects;
@@ -93,6 +94,7 @@ final class TruthOracle {
         Observation observation = controller.unit().observe(controller.image());
         cluster.features().useIf(!status.getFencingHold().isEmpty(), SimFeature.FENCING_HOLD);
         world.partitions().forEach(partition -> checkPartition(partition, observation, report));
+        world.partitions().forEach(partition -> checkJob(partition, world, observation, status));
         checkCounts(world, status.getObserved());
         Objects.requireNonNull(links).check(status);
         ReplicationStatus log = controller.unit().log().replication();
@@ -207,6 +209,26 @@ final class TruthOracle {
         }
     }
 
+    private void checkJob(PartitionFacts facts, GroundTruth world, Observation observation, ClusterStatus status) {
+        PartitionState state = facts.state;
+        require(
+                facts.isDormant
+                        == status.getDormantResourcesList()
+                                .contains(state.resource().name()),
+                () -> "health is wrong about whether a partition is dormant: " + state);
+        for (int id : state.replicas()) {
+            SimBroker process = world.broker(id).process();
+            cluster.invariants()
+                    .judge(
+                            13,
+                            process == null
+                                    || HandledWork.hasCode(observation.image(), id, state)
+                                    || process.journal().of(SimData.name(state)).changes() == 0,
+                            () -> "an application is called for work that it cannot run: " + state + " on broker "
+                                    + id);
+        }
+    }
+
     private void checkCounts(GroundTruth world, ServiceCounts counts) {
         checkCount(
                 world, "served", counts.getServed(), facts -> facts.isServed, facts -> facts.unservedNs >= REPORTED_NS);
@@ -215,7 +237,9 @@ final class TruthOracle {
                 "unserved",
                 counts.getUnserved(),
                 PartitionFacts::isUnserved,
-                facts -> facts.isServed || facts.state.resource().isPaused());
+                facts -> facts.isServed
+                        || facts.isDormant
+                        || facts.state.resource().isPaused());
         checkCount(
                 world,
                 "under-replicated",
@@ -300,10 +324,11 @@ final class TruthOracle {
         Stream<BrokerFacts> brokers = world.brokers().stream();
         return switch (finding.getRunbook()) {
             case "MusterPartitionsUnserved", "MusterPartitionsLeaderless" ->
-                partitions.anyMatch(
-                        facts -> !facts.isServed && !facts.state.resource().isPaused());
+                partitions.anyMatch(facts -> !facts.isServed
+                        && !facts.isDormant
+                        && !facts.state.resource().isPaused());
             case "MusterUnderReplicated", "MusterBelowMinReady" ->
-                partitions.anyMatch(facts -> !facts.isFullyReplicated());
+                partitions.anyMatch(facts -> !facts.isFullyReplicated() && !facts.isDormant);
             case "MusterCallbacksFail" -> world.allHealthyNs() <= GIVE_UP_WINDOW_NS;
             case "MusterFencingHeld" -> !world.haveAllBrokersRecovered();
             case "MusterBrokersFenced" -> brokers.anyMatch(broker -> !broker.isUp());
@@ -355,7 +380,8 @@ final class TruthOracle {
                                 + needed + " reachable copies");
                 isSafe &= !state.isMoving()
                         && facts.isServed
-                        && facts.count(replica -> replica.isGood, id) >= Math.max(1, needed);
+                        && facts.count(replica -> replica.isGood, id)
+                                >= Math.max(world.isDormantWithout(id, state) ? 0 : 1, needed);
             }
         }
         isSafe &= world.brokers().stream()

@@ -61,5 +61,7 @@ public enum SimFeature {
     /** A broker has registered without an application, or with one that handles only some resources. */
     HANDLED_RESOURCES,
     /** The controller has stored or rejected a checkpoint; see {@link SimCheckpoints}. */
-    CHECKPOINTS
+    CHECKPOINTS,
+    /** An optional singleton was granted. Only some versions have its code, so deploys make it dormant. */
+    OPTIONAL_SINGLETONS
 }

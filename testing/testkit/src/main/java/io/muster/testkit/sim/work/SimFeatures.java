@@ -77,7 +77,8 @@ public final class SimFeatures {
         useIf(resource.servesWithoutQuorum(), SimFeature.SERVED_WITHOUT_QUORUM);
         useIf(resource.policy().failures().getUncleanElection(), SimFeature.UNCLEAN_POLICY);
         useIf(!resource.policy().affinity().equals(Affinity.FREE), SimFeature.AFFINITY);
-        useIf(!resource.requiredTags().isEmpty(), SimFeature.TAGS);
+        useIf(!resource.requiredTags().isEmpty() && !resource.isOptional(), SimFeature.TAGS);
+        useIf(resource.isOptional(), SimFeature.OPTIONAL_SINGLETONS);
         useIf(
                 image.broker(state.leader())
                         .filter(broker -> !broker.rack().isEmpty())

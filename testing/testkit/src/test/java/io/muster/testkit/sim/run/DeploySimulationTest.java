@@ -2,6 +2,7 @@ package io.muster.testkit.sim.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.controller.placement.Dormancy;
 import io.muster.controller.placement.Rollout;
 import io.muster.testkit.sim.nemesis.FaultKind;
 import io.muster.testkit.sim.node.ClusterShape;
@@ -10,6 +11,7 @@ import io.muster.testkit.sim.work.SimFeature;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -32,5 +34,24 @@ class DeploySimulationTest {
         simulation.run(3);
 
         assertThat(rolledOut).isTrue();
+    }
+
+    @Test
+    void deploysThatRemoveAJobKeepEveryInvariant() {
+        AtomicBoolean wasDormant = new AtomicBoolean();
+        for (long seed = 1; seed <= 8; seed++) {
+            Mix mix = Mix.of(
+                    Set.of(SimFeature.OPTIONAL_SINGLETONS, SimFeature.CHECKPOINTS),
+                    Set.of(FaultKind.DEPLOY, FaultKind.KILL),
+                    Set.of(OperatorCommand.DRAIN, OperatorCommand.MOVE));
+            SimPlan plan = new SimPlan(new ClusterShape(seed, 3, 3, true, 500, 10_000), mix, 6000, 5000);
+            Simulation simulation = new Simulation(plan, PlantedBugs.NONE, null, null);
+            simulation.observe(applied -> wasDormant.compareAndSet(
+                    false, !Dormancy.partitions(applied.after()).isEmpty()));
+
+            simulation.run(3);
+        }
+
+        assertThat(wasDormant).isTrue();
     }
 }

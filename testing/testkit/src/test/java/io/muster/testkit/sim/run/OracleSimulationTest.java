@@ -80,6 +80,21 @@ class OracleSimulationTest {
     }
 
     @Test
+    void dormantJobsAreMishandled() {
+        Mix deploys = mix(Set.of(SimFeature.OPTIONAL_SINGLETONS), FaultKind.DEPLOY, OperatorCommand.MOVE);
+        assertCaught(
+                "21: health is wrong about whether a partition is dormant",
+                deploys,
+                status(ClusterStatus.Builder::clearDormantResources));
+        assertCaught("13: a broker gets work that it cannot run", deploys, new PlantedBugs() {
+            @Override
+            public DecisionMaker maker() {
+                return DecisionBugs.IGNORES_WORKLOADS;
+            }
+        });
+    }
+
+    @Test
     void unfencedCountsAsUp() {
         assertCaught(
                 "21: a broker is wrongly shown as up",

@@ -1,0 +1,183 @@
+package io.muster.controller.decide.balance;
+
+import static io.muster.metadata.image.PartitionState.NONE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.muster.controller.decide.Decider;
+import io.muster.controller.decide.Voters;
+import io.muster.controller.decide.handover.LeaseOver;
+import io.muster.controller.decide.operation.AdvanceOperations;
+import io.muster.controller.decide.operation.SetTraits;
+import io.muster.controller.decide.operation.StartOperation;
+import io.muster.controller.decide.operation.StopCheck;
+import io.muster.controller.decide.resource.AlterResource;
+import io.muster.controller.decide.resource.CreateResource;
+import io.muster.controller.placement.CopyReports;
+import io.muster.controller.placement.Dormancy;
+import io.muster.controller.placement.Evidence;
+import io.muster.log.v1.BrokerTraitsRecord;
+import io.muster.log.v1.CauseKind;
+import io.muster.log.v1.OperationKind;
+import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.broker.CodeTags;
+import io.muster.metadata.image.broker.HandledResources;
+import io.muster.metadata.image.resource.Resource;
+import io.muster.rpc.v1.AlterResourceRequest;
+import io.muster.rpc.v1.CreateResourceRequest;
+import io.muster.rpc.v1.SetBrokerTraitsRequest;
+import io.muster.rpc.v1.StartOperationRequest;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** An optional singleton among brokers that handle all resources. At first, only broker 1 has its code. */
+class DormancyTest {
+    private static final Map<String, String> CODE = CodeTags.of("job");
+
+    private final Decider decider = Decider.cluster(0);
+
+    @BeforeEach
+    void createJob() {
+        join(1, CODE);
+        join(2, Map.of());
+        decider.run(new CreateResource(CreateResourceRequest.newBuilder()
+                .setName("job")
+                .setPartitions(1)
+                .setReplicas(1)
+                .putAllRequiredTags(CODE)
+                .putProperties(Resource.OPTIONAL_PROPERTY, "true")
+                .build()));
+    }
+
+    private void join(int id, Map<String, String> tags) {
+        decider.join(Decider.record(id, "", 100, "i" + decider.image().nextOffset()).toBuilder()
+                .setWorkload(HandledResources.ALL.toRecord())
+                .putAllTags(tags)
+                .build());
+    }
+
+    private void kill(int id) {
+        decider.fence(id, CauseKind.PROOF_OF_DEATH);
+        decider.run(new LeaseOver(decider.expiredLease(id), "it ended"));
+    }
+
+    private PartitionState job() {
+        return decider.partition("job", 0);
+    }
+
+    private List<String> objections(int id) {
+        return new StopCheck(decider.image(), Voters.NONE, Set.of(id), decider.context()).reasons();
+    }
+
+    @Test
+    void aBrokerThatRestartsWithoutTheCodeDoesNotLeadItsReplica() {
+        kill(1);
+        join(1, Map.of());
+        decider.settle();
+        assertThat(job().leader()).isEqualTo(NONE);
+        assertThat(Dormancy.partitions(decider.image())).containsExactly(job());
+
+        join(3, CODE);
+        decider.settle();
+        assertThat(job().leader()).isEqualTo(3);
+        assertThat(Dormancy.partitions(decider.image())).isEmpty();
+    }
+
+    @Test
+    void itsLastBrokerMayStopUnlessTheResourceIsRequired() {
+        assertThat(objections(1)).isEmpty();
+
+        decider.run(AlterResource.of(AlterResourceRequest.newBuilder()
+                .setName("job")
+                .addRemovedProperties(Resource.OPTIONAL_PROPERTY)
+                .build()));
+        assertThat(objections(1)).singleElement().asString().contains("job/0 would have no leader");
+        kill(1);
+        assertThat(Dormancy.partitions(decider.image())).isEmpty();
+    }
+
+    @Test
+    void itsLastBrokerMayNotStopInARollbackToAReleaseThatIgnoresTheTag() {
+        Evidence earlierRelease = new Evidence() {
+            @Override
+            public boolean isResponding(int broker) {
+                return true;
+            }
+
+            @Override
+            public boolean confirmsCopy(PartitionState partition, int broker) {
+                return true;
+            }
+
+            @Override
+            public boolean ignoresCodeTags(int broker) {
+                return broker == 2;
+            }
+        };
+        decider.reports(earlierRelease, CopyReports.ASSUMED);
+
+        assertThat(objections(1)).singleElement().asString().contains("'muster resources delete job'");
+    }
+
+    @Test
+    void aRunningBrokerWithTheCodeThatMayNotLeadIsAnOutage() {
+        join(3, CODE);
+        start(OperationKind.DRAIN, 3);
+        assertThat(objections(1)).singleElement().asString().contains("job/0 would have no leader");
+
+        kill(1);
+        assertThat(job().leader()).isEqualTo(NONE);
+        assertThat(Dormancy.partitions(decider.image())).isEmpty();
+    }
+
+    private void start(OperationKind kind, int broker) {
+        decider.run(new StartOperation(StartOperationRequest.newBuilder()
+                .setKind(kind)
+                .addBrokers(broker)
+                .build()));
+    }
+
+    @Test
+    void aDormantReplicaDoesNotKeepItsBrokerFromBeingRemoved() {
+        kill(1);
+        decider.settle();
+        assertThat(job().replicas()).containsExactly(1);
+        decider.advance(Decider.DELAY_MS + 1);
+        decider.settle();
+        assertThat(job().replicas()).containsExactly(2);
+
+        join(3, Map.of());
+        start(OperationKind.DECOMMISSION, 2);
+        decider.settle();
+        decider.run(new AdvanceOperations());
+        assertThat(decider.image().broker(2)).isEmpty();
+        assertThat(job().replicas()).containsExactly(3);
+        assertThat(job().leader()).isEqualTo(NONE);
+    }
+
+    private void setTags(int broker, Map<String, String> tags) {
+        BrokerTraitsRecord.Builder traits = BrokerTraitsRecord.newBuilder().setBrokerId(broker);
+        traits.getTagsBuilder().putAllTags(tags);
+        decider.run(new SetTraits(
+                SetBrokerTraitsRequest.newBuilder().setTraits(traits).build()));
+    }
+
+    @Test
+    void anOperatorsTagsNeitherRemoveNorAddTheCode() {
+        Map<String, String> ssd = Map.of("disk", "ssd");
+        join(3, CODE);
+        setTags(2, CODE);
+        setTags(3, ssd);
+        decider.run(AlterResource.of(AlterResourceRequest.newBuilder()
+                .setName("job")
+                .setRequiredTags(AlterResourceRequest.Tags.newBuilder().putAllTags(ssd))
+                .build()));
+        decider.settle();
+
+        assertThat(job().leader()).isEqualTo(3);
+        assertThat(job().resource().requiredTags()).containsAllEntriesOf(CODE).containsAllEntriesOf(ssd);
+        assertThat(decider.broker(2).tags()).isEmpty();
+    }
+}
