@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 final class Api {
     static final boolean HAS_CHECKPOINTS = has(Ownership.class, "saveCheckpoint");
     static final boolean HAS_GATE = has(Muster.class, "rolloutProblem");
+    static final boolean HAS_SINGLETONS = has(Muster.Builder.class, "singleton");
     static final boolean HAS_STORED_EXACTLY = has(DataDirectory.class, "storedExactly");
 
     private Api() {}

@@ -1,5 +1,6 @@
 package io.muster.it.matrix;
 
+import io.muster.Muster;
 import io.muster.agent.Ownership;
 import io.muster.agent.Partition;
 import io.muster.agent.Workload;
@@ -25,6 +26,12 @@ abstract class Application {
 
     /** Its {@code lead} must call {@link Ledger#led}. */
     abstract Workload startOn(Node node);
+
+    /** @param workloads by resource, those with which the member joins */
+    void declareOn(Muster.Builder member, Node node, Map<String, Workload> workloads) {
+        member.resource(name, spec);
+        workloads.put(name, startOn(node));
+    }
 
     /** Every partition that has files on this node, for {@code DataDirectory.storedExactly}. */
     List<Partition> stored(int node) {

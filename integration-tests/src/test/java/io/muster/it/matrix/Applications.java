@@ -53,9 +53,13 @@ final class Applications {
                 new FencedConsumer(),
                 new LockedStore(),
                 new SlotReader(),
+                new RolePoller(),
                 new DailyJob()));
         if (Api.HAS_CHECKPOINTS) {
             rows.addAll(List.of(new CheckpointedConsumer(), new HourlyJob()));
+        }
+        if (Api.HAS_SINGLETONS) {
+            rows.add(new CalendarJob());
         }
         if (event == Event.JOIN) { // in a drain or a stop, its calls time out: see docs/ownership.md
             rows.add(callsInGuards());

@@ -111,8 +111,7 @@ final class Cluster implements AutoCloseable {
             Node node = new Node(id, failures::add);
             Map<String, Workload> workloads = new HashMap<>();
             for (Application application : applications) {
-                builder.resource(application.name, application.spec);
-                workloads.put(application.name, application.startOn(node));
+                application.declareOn(builder, node, workloads);
             }
             node.joined(builder.join(Workloads.byResource(workloads)));
             nodes.put(id, node);
