@@ -11,16 +11,30 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Properties;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.health.contributor.Status;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
 
 /** The node of this program once more, as a Spring Boot application: the starter makes it a member again. */
 @SpringBootApplication
+@EnableScheduling
 public class Others {
+    private static final CountDownLatch TICKS = new CountDownLatch(2);
+
+    @Scheduled(cron = "* * * * * *", scheduler = "muster")
+    void tick() {
+        if (Thread.currentThread().getName().startsWith("muster-scheduled-")) {
+            TICKS.countDown();
+        }
+    }
+
     static void use() throws IOException {
         SpringApplication application = new SpringApplication(Others.class);
         application.setDefaultProperties(properties());
@@ -28,6 +42,9 @@ public class Others {
         try (ConfigurableApplicationContext context = application.run()) {
             isUp = context.getBean(Muster.class).awaitUnfenced(Duration.ofMinutes(2))
                     && context.getBean("musterHealthIndicator", HealthIndicator.class).health().getStatus() == Status.UP;
+            if (!TICKS.await(2, TimeUnit.MINUTES)) {
+                throw new IllegalStateException("the scheduled method does not run");
+            }
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);
         }

@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.Nullable;
+import org.springframework.scheduling.SchedulingAwareRunnable;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.scheduling.config.FixedRateTask;
@@ -40,6 +41,10 @@ final class MethodTasks {
         method.annotations().forEach(annotation -> parser.read(annotation, method.method(), bean));
         tasks = parser.getScheduledTasks().stream().map(ScheduledTask::getTask).toList();
         for (Task task : tasks) {
+            if (!(task.getRunnable() instanceof SchedulingAwareRunnable)) {
+                throw method.unsupported(
+                        "Spring Framework 6.2.0 ignores the scheduler attribute, and would run it on every node. Use Spring Boot 3.4.1 or later");
+            }
             boolean isInterval = tasks.size() == 1
                     && task instanceof IntervalTask interval
                     && !interval.getIntervalDuration().isZero()

@@ -140,7 +140,7 @@ public class MusterAutoConfiguration {
         static final class HasScheduledMethod {}
     }
 
-    /** True if scheduling is enabled, and a method names Muster's scheduler. */
+    /** True if a method names Muster's scheduler. */
     static final class OnScheduledMethod implements Condition {
         @Override
         public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {

@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
@@ -21,8 +22,11 @@ import org.springframework.core.env.Environment;
 import org.springframework.scheduling.SchedulingAwareRunnable;
 import org.springframework.scheduling.annotation.SchedulingConfigurer;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
+import org.springframework.scheduling.config.ScheduledTask;
+import org.springframework.scheduling.config.ScheduledTaskHolder;
 import org.springframework.scheduling.config.ScheduledTaskRegistrar;
 import org.springframework.scheduling.config.Task;
+import org.springframework.scheduling.config.TaskManagementConfigUtils;
 
 /**
  * Takes the methods that name Muster's scheduler away from Spring, and makes each a singleton of the member. It is no {@code TaskScheduler}
@@ -48,6 +52,10 @@ final class MusterScheduler implements BeanFactoryPostProcessor, SmartInitializi
     public void postProcessBeanFactory(ConfigurableListableBeanFactory factory) {
         beans = factory;
         methods = ScheduledMethod.findAll(factory, environment);
+        if (!methods.isEmpty() && !isSchedulingEnabled()) {
+            LOG.warn("The application lacks @EnableScheduling, so it does not run {}", methods);
+            methods = List.of();
+        }
         methods.forEach(method -> method.checkSupported(factory));
         Map<String, ScheduledMethod> byName = new HashMap<>();
         for (ScheduledMethod method : methods) {
@@ -56,6 +64,10 @@ final class MusterScheduler implements BeanFactoryPostProcessor, SmartInitializi
                 throw nameIsTaken(method, other.toString());
             }
         }
+    }
+
+    private boolean isSchedulingEnabled() {
+        return beans().containsBeanDefinition(TaskManagementConfigUtils.SCHEDULED_ANNOTATION_PROCESSOR_BEAN_NAME);
     }
 
     private static IllegalStateException nameIsTaken(ScheduledMethod method, String other) {
@@ -89,48 +101,62 @@ final class MusterScheduler implements BeanFactoryPostProcessor, SmartInitializi
 
     @Override
     public void afterSingletonsInstantiated() {
-        for (ScheduledMethod method : methods) {
-            tasks.put(
-                    method,
-                    new MethodTasks(method, beans().getBean(method.bean()), new EmbeddedValueResolver(beans())));
+        if (!isSchedulingEnabled()) {
+            return;
         }
+        methods.forEach(method -> beans().getBean(method.bean())); // Spring knows no task of a lazy bean yet
+        List<Task> ours = beans()
+                .getBean(TaskManagementConfigUtils.SCHEDULED_ANNOTATION_PROCESSOR_BEAN_NAME, ScheduledTaskHolder.class)
+                .getScheduledTasks()
+                .stream()
+                .map(ScheduledTask::getTask)
+                .filter(task -> task.getRunnable() instanceof SchedulingAwareRunnable runnable
+                        && ScheduledMethod.isMuster(runnable.getQualifier(), environment))
+                .toList();
+        readTasks(ours.stream().map(Task::toString).collect(Collectors.toCollection(ArrayList::new)));
         // Among configurers of the lowest precedence, Spring calls a registered singleton after those with a
         // definition.
-        beans().registerSingleton("musterSchedulingConfigurer", (SchedulingConfigurer) this::takeOver);
+        beans().registerSingleton("musterSchedulingConfigurer", (SchedulingConfigurer) registrar -> {
+            takeAll(ours, registrar);
+            start(registrar);
+        });
     }
 
-    private void takeOver(ScheduledTaskRegistrar registrar) {
-        List<String> taken = new ArrayList<>();
-        take(registrar.getCronTaskList(), registrar::setCronTasksList, taken);
-        take(registrar.getFixedDelayTaskList(), registrar::setFixedDelayTasksList, taken);
-        take(registrar.getFixedRateTaskList(), registrar::setFixedRateTasksList, taken);
-        take(registrar.getTriggerTaskList(), registrar::setTriggerTasksList, taken);
-        tasks.forEach((method, own) -> own.tasks().forEach(task -> {
-            if (!taken.remove(task.toString())) {
-                throw method.unsupported(
-                        "a SchedulingConfigurer has replaced or removed its task, and could run it on every node."
-                                + " Let the configurer keep the tasks whose qualifier starts with \"muster\"");
+    /** @param unread the names of Spring's tasks */
+    private void readTasks(List<String> unread) {
+        for (ScheduledMethod method : methods) {
+            Object bean = beans().getBean(method.bean());
+            MethodTasks own = new MethodTasks(method.of(bean, environment), bean, new EmbeddedValueResolver(beans()));
+            // Spring does not schedule a bean that a test has replaced with a mock.
+            if (own.tasks().stream()
+                            .filter(task -> unread.remove(task.toString()))
+                            .count()
+                    > 0) {
+                tasks.put(method, own);
             }
-        }));
-        if (!taken.isEmpty()) {
+        }
+        if (!unread.isEmpty()) {
             throw new IllegalStateException(
-                    "Muster cannot schedule " + taken.get(0)
+                    "Muster cannot schedule " + unread.get(0)
                             + ": no bean definition shows this method. Declare the bean with its class, not with an interface or a supertype.");
         }
-        start(registrar);
     }
 
-    private <T extends Task> void take(List<T> all, Consumer<List<T>> replace, List<String> taken) {
-        List<T> others = new ArrayList<>();
-        for (T task : all) {
-            if (task.getRunnable() instanceof SchedulingAwareRunnable runnable
-                    && ScheduledMethod.isMuster(runnable.getQualifier(), environment)) {
-                taken.add(task.toString());
-            } else {
-                others.add(task);
-            }
+    private static void takeAll(List<Task> ours, ScheduledTaskRegistrar registrar) {
+        List<Task> missing = new ArrayList<>(ours);
+        take(missing, registrar.getCronTaskList(), registrar::setCronTasksList);
+        take(missing, registrar.getFixedDelayTaskList(), registrar::setFixedDelayTasksList);
+        take(missing, registrar.getFixedRateTaskList(), registrar::setFixedRateTasksList);
+        if (!missing.isEmpty()) {
+            throw new IllegalStateException("Muster cannot schedule " + missing.get(0)
+                    + ": a SchedulingConfigurer has replaced or removed its task, and could run it on every node."
+                    + " Let the configurer keep the tasks whose qualifier starts with \"muster\".");
         }
-        if (others.size() < all.size()) {
+    }
+
+    private static <T extends Task> void take(List<Task> wanted, List<T> registered, Consumer<List<T>> replace) {
+        List<T> others = new ArrayList<>(registered);
+        if (others.removeIf(wanted::remove)) {
             replace.accept(others);
         }
     }
@@ -140,7 +166,7 @@ final class MusterScheduler implements BeanFactoryPostProcessor, SmartInitializi
         if (methods.isEmpty()) {
             return;
         }
-        if (jobs == null && beans().getBeanNamesForType(Muster.class, true, false).length > 0) {
+        if (jobs == null && beans().getBeanNamesForType(MemberLifecycle.class, true, false).length > 0) {
             throw methods.get(0)
                     .unsupported("the application defines its own Muster bean. Remove it, and use a MusterCustomizer");
         }
@@ -158,8 +184,14 @@ final class MusterScheduler implements BeanFactoryPostProcessor, SmartInitializi
             return thread;
         });
         threads.setCorePoolSize(jobs.size());
-        jobs.forEach((method, job) -> job.start(
-                Objects.requireNonNull(tasks.get(method)).workload(threads, registrar.getObservationRegistry())));
+        jobs.forEach((method, job) -> {
+            MethodTasks own = tasks.get(method);
+            if (own == null) {
+                LOG.warn("Spring has not scheduled {}, so it does not run while this node has it", method);
+            } else {
+                job.start(own.workload(threads, registrar.getObservationRegistry()));
+            }
+        });
     }
 
     @Override

@@ -2,12 +2,9 @@ package io.muster.spring;
 
 import io.muster.Muster;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
-import org.springframework.boot.autoconfigure.condition.SearchStrategy;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
-import org.springframework.scheduling.config.TaskManagementConfigUtils;
 
 /**
  * Runs each method with {@code @Scheduled(scheduler = "muster")} once in the cluster, in an application with {@code @EnableScheduling}.
@@ -19,9 +16,6 @@ import org.springframework.scheduling.config.TaskManagementConfigUtils;
  */
 @AutoConfiguration
 @ConditionalOnClass(Muster.class)
-@ConditionalOnBean(
-        name = TaskManagementConfigUtils.SCHEDULED_ANNOTATION_PROCESSOR_BEAN_NAME,
-        search = SearchStrategy.CURRENT)
 public class MusterSchedulingAutoConfiguration {
     static final String SCHEDULER_BEAN = "musterScheduledMethods";
 

@@ -6,6 +6,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.ReactiveAdapterRegistry;
@@ -55,11 +57,7 @@ record ScheduledMethod(String bean, Class<?> type, Method method, List<Scheduled
             return Map.of();
         }
         MethodIntrospector.MetadataLookup<List<Scheduled>> lookup = method -> {
-            List<Scheduled> ours =
-                    AnnotatedElementUtils.getMergedRepeatableAnnotations(method, Scheduled.class, Schedules.class)
-                            .stream()
-                            .filter(annotation -> isMuster(annotation.scheduler(), environment))
-                            .toList();
+            List<Scheduled> ours = annotationsOf(method, environment);
             return ours.isEmpty() ? null : ours;
         };
         try {
@@ -67,6 +65,19 @@ record ScheduledMethod(String bean, Class<?> type, Method method, List<Scheduled
         } catch (IllegalStateException | LinkageError e) {
             return Map.of(); // it refers to a missing class
         }
+    }
+
+    private static List<Scheduled> annotationsOf(Method method, Environment environment) {
+        return AnnotatedElementUtils.getMergedRepeatableAnnotations(method, Scheduled.class, Schedules.class).stream()
+                .filter(annotation -> isMuster(annotation.scheduler(), environment))
+                .toList();
+    }
+
+    /** As the bean itself has it: its class may override the method of its declared type. */
+    ScheduledMethod of(Object instance, Environment environment) {
+        Class<?> actual = AopProxyUtils.ultimateTargetClass(instance);
+        Method specific = AopUtils.getMostSpecificMethod(method, actual);
+        return new ScheduledMethod(bean, actual, specific, annotationsOf(specific, environment), resource);
     }
 
     static boolean isMuster(@Nullable String scheduler, Environment environment) {

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Flow;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.task.TaskSchedulingAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -38,6 +40,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Scope;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.annotation.Async;
+import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.SchedulingConfigurer;
@@ -64,6 +67,7 @@ class ScheduledMethodsTest {
     }
 
     @EnableScheduling
+    @EnableAsync
     static class Scheduling {}
 
     record Local(Runs runs) {
@@ -206,10 +210,14 @@ class ScheduledMethodsTest {
         }
     }
 
+    /** It gets a proxy, because a caller of its other method does not wait. */
     static class Prices extends Import {
         Prices(Runs runs) {
             super(runs);
         }
+
+        @Async
+        void refresh() {}
     }
 
     /** Makes the member join before this bean exists. */
@@ -262,6 +270,40 @@ class ScheduledMethodsTest {
                 });
     }
 
+    static class Off {
+        @Scheduled(cron = "-", scheduler = "muster")
+        void run() {}
+    }
+
+    @Test
+    @Tag("gate")
+    void aNodeThatRunsNoMethodIsStillAMember() {
+        ApplicationContextRunner withoutScheduling = new ApplicationContextRunner()
+                .withConfiguration(AutoConfigurations.of(MusterAutoConfiguration.class, MusterSchedulingAutoConfiguration.class))
+                .withPropertyValues("muster.dev=true")
+                .withBean(Often.class, () -> new Often(runs));
+        for (ApplicationContextRunner runner : List.of(applications(Off.class), withoutScheduling)) {
+            runner.run(application -> {
+                Muster member = application.getBean(Muster.class);
+                assertThat(Answers.await(member.admin().listBrokers()).getBrokers(0).getWorkload().getNone())
+                        .isTrue();
+            });
+        }
+    }
+
+    /** As a test replaces a bean with a mock. */
+    @Test
+    void aBeanThatSpringDoesNotProcessIsNoError() {
+        applications(Often.class)
+                .withPropertyValues("muster.enabled=false")
+                .withBean(
+                        BeanFactoryPostProcessor.class, () -> beans -> beans.registerSingleton("jobs", new Often(runs)))
+                .run(application -> {
+                    runs.await("local");
+                    assertThat(runs.threads).containsOnlyKeys("local");
+                });
+    }
+
     @Test
     void anApplicationWithoutSuchAMethodIsNoMember() {
         applications().run(application -> {
@@ -283,7 +325,7 @@ class ScheduledMethodsTest {
 
     static class Reactive {
         @Scheduled(cron = "@daily", scheduler = "muster")
-        java.util.concurrent.Flow.Publisher<String> run() {
+        Flow.Publisher<String> run() {
             return subscriber -> {};
         }
     }
