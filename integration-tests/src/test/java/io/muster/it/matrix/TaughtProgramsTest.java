@@ -34,6 +34,7 @@ class TaughtProgramsTest {
             Map.entry("recipes.md: Stores that lock", "locked-store"),
             Map.entry("recipes.md: End a frozen owner's connection", "slot-reader"),
             Map.entry("recipes.md: Confirm before acknowledging", "closes-store"),
+            Map.entry("recipes.md: Spring Integration's leader roles", "role-poller"),
             Map.entry("recipes.md: A daily job", "daily-job"));
 
     /** The calls and callbacks that change how Muster treats a program. {@code .guard} also stands for its variants. */
