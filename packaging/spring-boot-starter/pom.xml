@@ -66,6 +66,12 @@
       <artifactId>muster-voter</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- processes and fake ownerships -->
+    <dependency>
+      <groupId>io.muster</groupId>
+      <artifactId>muster-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- application contexts for tests -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
