@@ -20,13 +20,13 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.EmbeddedValueResolver;
 import org.springframework.core.env.Environment;
 import org.springframework.scheduling.SchedulingAwareRunnable;
+import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.scheduling.annotation.SchedulingConfigurer;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 import org.springframework.scheduling.config.ScheduledTask;
 import org.springframework.scheduling.config.ScheduledTaskHolder;
 import org.springframework.scheduling.config.ScheduledTaskRegistrar;
 import org.springframework.scheduling.config.Task;
-import org.springframework.scheduling.config.TaskManagementConfigUtils;
 
 /**
  * Takes the methods that name Muster's scheduler away from Spring, and makes each a singleton of the member. It is no {@code TaskScheduler}
@@ -52,7 +52,7 @@ final class MusterScheduler implements BeanFactoryPostProcessor, SmartInitializi
     public void postProcessBeanFactory(ConfigurableListableBeanFactory factory) {
         beans = factory;
         methods = ScheduledMethod.findAll(factory, environment);
-        if (!methods.isEmpty() && !isSchedulingEnabled()) {
+        if (!methods.isEmpty() && processors().isEmpty()) {
             LOG.warn("The application lacks @EnableScheduling, so it does not run {}", methods);
             methods = List.of();
         }
@@ -66,8 +66,9 @@ final class MusterScheduler implements BeanFactoryPostProcessor, SmartInitializi
         }
     }
 
-    private boolean isSchedulingEnabled() {
-        return beans().containsBeanDefinition(TaskManagementConfigUtils.SCHEDULED_ANNOTATION_PROCESSOR_BEAN_NAME);
+    /** Empty without {@code @EnableScheduling}. The bean's name differs between Spring 6 and 7. */
+    private List<String> processors() {
+        return List.of(beans().getBeanNamesForType(ScheduledAnnotationBeanPostProcessor.class, false, false));
     }
 
     private static IllegalStateException nameIsTaken(ScheduledMethod method, String other) {
@@ -101,14 +102,11 @@ final class MusterScheduler implements BeanFactoryPostProcessor, SmartInitializi
 
     @Override
     public void afterSingletonsInstantiated() {
-        if (!isSchedulingEnabled()) {
+        if (processors().isEmpty()) {
             return;
         }
         methods.forEach(method -> beans().getBean(method.bean())); // Spring knows no task of a lazy bean yet
-        List<Task> ours = beans()
-                .getBean(TaskManagementConfigUtils.SCHEDULED_ANNOTATION_PROCESSOR_BEAN_NAME, ScheduledTaskHolder.class)
-                .getScheduledTasks()
-                .stream()
+        List<Task> ours = processors().stream().flatMap(name -> beans().getBean(name, ScheduledTaskHolder.class).getScheduledTasks().stream())
                 .map(ScheduledTask::getTask)
                 .filter(task -> task.getRunnable() instanceof SchedulingAwareRunnable runnable
                         && ScheduledMethod.isMuster(runnable.getQualifier(), environment))

@@ -56,7 +56,7 @@ class LeaderRoleRecipeTest {
                     .withConfiguration(AutoConfigurations.of(MusterAutoConfiguration.class))
                     .withPropertyValues("muster.dev=true")
                     .withUserConfiguration(Integration.class, recipe.loadClass("Polling"))
-                    .withBean(MessageSource.class, () -> source)
+                    .withBean("mailbox", MessageSource.class, () -> source)
                     .run(application -> {
                         SmartLifecycleRoleController roles = application.getBean(SmartLifecycleRoleController.class);
                         Muster member = application.getBean(Muster.class);
