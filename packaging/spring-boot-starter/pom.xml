@@ -66,6 +66,12 @@
       <artifactId>muster-voter</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- processes and fake ownerships -->
+    <dependency>
+      <groupId>io.muster</groupId>
+      <artifactId>muster-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- application contexts for tests -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -76,6 +82,13 @@
     <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <!-- runs the recipe for leader roles -->
+    <dependency>
+      <groupId>org.springframework.integration</groupId>
+      <artifactId>spring-integration-core</artifactId>
+      <version>6.2.11</version>
       <scope>test</scope>
     </dependency>
     <!-- reads the application.yaml of the docs -->
