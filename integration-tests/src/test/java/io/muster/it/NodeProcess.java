@@ -111,7 +111,6 @@ final class NodeProcess extends ManagedProcess {
     /** Starts the node inside a program of these tests, which is given the config file and the node's arguments. */
     void startInside(Class<?> program, String... extra) {
         List<String> command = javaCommand(Distribution.classPath(home) + ":" + classesOf(program));
-        command.add("-D" + StoreNode.ON_EARLIER_RELEASE + "=" + !home.equals(Distribution.home()));
         command.addAll(List.of(program.getName(), config.toString()));
         command.addAll(nodeArgs);
         command.addAll(List.of(extra));

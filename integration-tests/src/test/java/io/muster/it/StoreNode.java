@@ -22,14 +22,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.locks.LockSupport;
 
 /** A program that embeds a node with two workloads: the {@link ReplicatedStore}, whose leaders write all the time, and the witness. */
 public final class StoreNode {
-    /** A system property that is true if the program runs on the jars of an {@link EarlierVersion}. */
-    public static final String ON_EARLIER_RELEASE = "muster.it.earlier";
-
     private static final Duration WRITE_INTERVAL = Duration.ofMillis(300);
 
     private StoreNode() {}
@@ -85,12 +81,6 @@ public final class StoreNode {
                     .getPartition());
         } catch (MusterException e) {
             return Optional.empty();
-        } catch (RejectedExecutionException e) {
-            // Releases before 0.4.0 throw this for a call after the close. In this build it is a defect.
-            if (Boolean.getBoolean(ON_EARLIER_RELEASE)) {
-                return Optional.empty();
-            }
-            throw e;
         }
     }
 

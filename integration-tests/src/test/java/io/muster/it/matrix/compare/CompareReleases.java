@@ -154,12 +154,12 @@ public final class CompareReleases implements Callable<Integer> {
         String key = Sources.below(Path.of("src/test/java/io/muster/it")).key();
         Path results = EarlierVersion.cache().resolve(Path.of("experiences", key, name(release)));
         System.err.println("The results of " + name(release) + " are cached in " + results);
-        return new Distribution(machine, home, true, WORK.resolve(name(release)), results);
+        return new Distribution(machine, home, WORK.resolve(name(release)), results);
     }
 
     private Distribution thisBuild() throws IOException {
         Path dir = WORK.resolve("this-build");
         Path home = Path.of(System.getProperty("muster.dist"));
-        return new Distribution(machine, home, false, dir, dir.resolve("results"));
+        return new Distribution(machine, home, dir, dir.resolve("results"));
     }
 }

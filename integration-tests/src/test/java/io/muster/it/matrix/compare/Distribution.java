@@ -16,17 +16,15 @@ import org.jspecify.annotations.Nullable;
 final class Distribution implements Comparison.Build {
     private final Machine machine;
     private final Path home;
-    private final boolean isRelease;
     private final Path work;
     private final Path results;
     private final Map<String, CompletableFuture<Experience>> runs = new ConcurrentHashMap<>();
     private @Nullable Worker shared;
 
     /** @param work for the logs and the files of the nodes */
-    Distribution(Machine machine, Path home, boolean isRelease, Path work, Path results) throws IOException {
+    Distribution(Machine machine, Path home, Path work, Path results) throws IOException {
         this.machine = machine;
         this.home = home;
-        this.isRelease = isRelease;
         this.work = Files.createDirectories(work);
         this.results = Files.createDirectories(results);
     }
@@ -92,6 +90,6 @@ final class Distribution implements Comparison.Build {
     }
 
     private Worker launch(String name) throws IOException {
-        return Worker.launch(home, isRelease, work.resolve(name + ".log"));
+        return Worker.launch(home, work.resolve(name + ".log"));
     }
 }

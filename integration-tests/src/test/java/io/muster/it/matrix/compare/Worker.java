@@ -2,7 +2,6 @@ package io.muster.it.matrix.compare;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.muster.it.StoreNode;
 import io.muster.it.matrix.Experiment;
 import io.muster.task.Threads;
 import java.io.BufferedReader;
@@ -34,14 +33,13 @@ public final class Worker implements AutoCloseable {
         this.log = log;
     }
 
-    static Worker launch(Path home, boolean isRelease, Path log) throws IOException {
+    static Worker launch(Path home, Path log) throws IOException {
         ProcessBuilder command = new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx2g",
                 "-XX:+UseParallelGC",
                 "-XX:TieredStopAtLevel=1",
                 "-XX:ReservedCodeCacheSize=128m",
-                "-D" + StoreNode.ON_EARLIER_RELEASE + "=" + isRelease,
                 "-cp",
                 Path.of("target", "test-classes") + File.pathSeparator + home.resolve("lib") + File.separator + "*",
                 Worker.class.getName());
