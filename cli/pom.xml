@@ -175,7 +175,29 @@
               </execution>
             </executions>
           </plugin>
-          <!-- man pages, completions, the documentation site -->
+          <!-- the software bill of materials; the next plugin completes it -->
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <version>2.9.3</version>
+            <executions>
+              <execution>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>makeBom</goal>
+                </goals>
+                <configuration>
+                  <projectType>application</projectType>
+                  <includeProvidedScope>false</includeProvidedScope>
+                  <outputFormat>json</outputFormat>
+                  <outputName>sbom.cdx</outputName>
+                  <outputDirectory>${project.build.directory}/licenses</outputDirectory>
+                  <skipAttach>true</skipAttach>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <!-- man pages, completions, the documentation site; the libraries inside shaded jars, for the SBOM -->
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>exec-maven-plugin</artifactId>
@@ -195,26 +217,17 @@
                   </arguments>
                 </configuration>
               </execution>
-            </executions>
-          </plugin>
-          <!-- the software bill of materials -->
-          <plugin>
-            <groupId>org.cyclonedx</groupId>
-            <artifactId>cyclonedx-maven-plugin</artifactId>
-            <version>2.9.3</version>
-            <executions>
               <execution>
+                <id>shaded-libraries</id>
                 <phase>prepare-package</phase>
                 <goals>
-                  <goal>makeBom</goal>
+                  <goal>java</goal>
                 </goals>
                 <configuration>
-                  <projectType>application</projectType>
-                  <includeProvidedScope>false</includeProvidedScope>
-                  <outputFormat>json</outputFormat>
-                  <outputName>sbom.cdx</outputName>
-                  <outputDirectory>${project.build.directory}/licenses</outputDirectory>
-                  <skipAttach>true</skipAttach>
+                  <mainClass>io.muster.cli.manual.Sbom</mainClass>
+                  <arguments>
+                    <argument>${project.build.directory}/licenses/sbom.cdx.json</argument>
+                  </arguments>
                 </configuration>
               </execution>
             </executions>
