@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Functions of .ci/run, .ci/full and .ci/soak. Sourcing this file changes to the root of the source tree.
+# Functions of the scripts in .ci. Sourcing this file changes to the root of the source tree.
 
 # Under nohup every child process would ignore SIGHUP, which SignalIT sends.
 if [[ -n $(trap -p HUP) ]]; then

@@ -40,3 +40,9 @@ jobs:
         with:
           name: reports-jdk-${{ matrix.java }}
           path: '**/target/*-reports'
+
+  suites:
+    if: github.event_name == 'pull_request'
+    uses: ./.github/workflows/suites.yml
+    with:
+      base: ${{ github.event.pull_request.base.sha }}

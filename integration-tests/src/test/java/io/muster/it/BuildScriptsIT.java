@@ -13,13 +13,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The scripts of {@code .ci}, in a repository with the real poms and docs, and two suites. */
 @Tag("gate")
 class BuildScriptsIT {
+    private static final Path ROOT = Path.of("..").toAbsolutePath();
+
     @TempDir
     Path dir;
 
     @BeforeEach
     void createRepository() throws Exception {
-        run("(cd '" + Path.of("..").toAbsolutePath() + "'" + """
-                 && tar -c .ci/{full,common.sh,set-version} {CHANGELOG,README}.md {.,*,*/*}/pom.xml docs/*.md) | tar -x
+        run("(cd '" + ROOT + "'" + """
+                 && tar -c .ci/{full,common.sh,regenerate,set-version} {CHANGELOG,README}.md {.,*,*/*}/pom.xml docs/{,guides/}*.md) | tar -x
                 printf 'one - /first/\\r\\ntwo - /second/' >.ci/suites.txt
                 mkdir -p first {a,b}/src/test/java
                 echo '@Tag("one")' >a/src/test/java/OneIT.java
@@ -39,6 +41,38 @@ class BuildScriptsIT {
     })
     void aChangeSelectsItsSuites(String change, String suites) throws Exception {
         assertThat(run(change + "; .ci/full --list --changed HEAD")).isEqualToNormalizingWhitespace(suites);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "BrokerKeys, leases behaviour matrix rollouts incidents simulator",
+        "ControllerKeys, matrix clusters simulator scenarios",
+        "QuorumKeys, voters quorum",
+        "SecurityKeys, tls",
+        "StatusPageKeys, page"
+    })
+    void aChangedDefaultSelectsTheSuitesThatDependOnIt(String keys, String suites) throws Exception {
+        String file = "libraries/config/src/main/java/io/muster/config/" + keys + ".java";
+        assertThat(ROOT.resolve(file)).exists();
+
+        String selected = run("cp '%s' .ci; mkdir -p $(dirname %s); touch %2$s; .ci/full --list --changed HEAD"
+                .formatted(ROOT.resolve(".ci/suites.txt"), file));
+
+        assertThat(selected.lines()).contains(suites.split(" "));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', package", "--all, verify -Dit.test=OneIT"})
+    void regenerateRunsTheTestsThatWriteFiles(String option, String goals) throws Exception {
+        String printed = run("""
+                echo 'Boolean.getBoolean("%s")' | tee a/src/test/java/{OneIT,PageTest}.java
+                echo 'Baseline.%s("rpc")' >b/src/test/java/SurfaceTest.java
+                mvn() { echo "$*"; }
+                export -f mvn
+                .ci/regenerate %s
+                """.formatted("rewrite", "named", option));
+
+        assertThat(printed).contains("-ntp " + goals + " ", " -Dtest=PageTest,SurfaceTest -Drewrite=true ");
     }
 
     @ParameterizedTest
@@ -66,6 +100,7 @@ class BuildScriptsIT {
         "full three, Choose from: one two",
         "full --changed, takes one branch or commit",
         "full --changed nowhere, shares no commit",
+        "regenerate everything, Usage",
         "set-version 1.2, Usage",
         "set-version 0.1.0-SNAPSHOT, already released"
     })
