@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Writes the fixtures of one format level. See docs/compatibility.md.
+# Writes the fixtures of one format level. See docs/compatibility-guards.md.
 # Usage: write-fixtures.sh DISTRIBUTION LEVEL [COMMIT [EARLIER]]     Needs the loopback ports 14700 to 14704.
 #   COMMIT    the release that DISTRIBUTION was built from; it becomes part of the directory name
 #   EARLIER   a distribution below LEVEL that creates the cluster; required unless LEVEL is the newest of DISTRIBUTION

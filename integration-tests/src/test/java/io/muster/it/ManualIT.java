@@ -92,10 +92,10 @@ class ManualIT {
                     .endsWith("/lost-majority.html#quorum-lost-recover-from-one-voter");
             browser.type("input", "enable TLS");
             browser.sees("#results a", "Security: Enable TLS");
-            browser.type("input", "scheduled job");
-            browser.sees("#results a", "Ownership: Scheduled jobs");
+            browser.type("input", "periodic jobs");
+            browser.sees("#results a", "Callbacks: Periodic jobs");
             browser.type("input", "rolling update");
-            browser.sees("#results a", "Cluster operations: ");
+            browser.sees("#results a", "Deploys: ");
             browser.type("input", "replace voter");
             browser.sees("#results", "Replace a voter");
             browser.press("Replace a voter");

@@ -33,7 +33,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a rollout may continue past this process; docs/operations.md has the rules. The process collects the evidence, and the
+ * Decides whether a rollout may continue past this process; docs/deploys.md has the rules. The process collects the evidence, and the
  * controller says how the failed partitions fare elsewhere. A closed gate may cost the node its clients, so once it has been open, only a failure
  * closes it, and after five minutes without one, nothing does. Not thread-safe.
  */

@@ -56,7 +56,7 @@ record Baseline(Path file, boolean rewrite) {
 
     static void failOn(List<String> findings, String advice) {
         if (!findings.isEmpty()) {
-            throw new AssertionError(advice + " (docs/compatibility.md):\n  " + String.join("\n  ", findings));
+            throw new AssertionError(advice + " (docs/compatibility-guards.md):\n  " + String.join("\n  ", findings));
         }
     }
 }

@@ -44,7 +44,7 @@ record Fixture(int level, String directory) {
     Path file(String name) {
         Path file = Baseline.HOME.resolve("fixtures/" + directory).resolve(name);
         assertThat(file)
-                .as("Each format level needs fixtures; see docs/compatibility.md")
+                .as("Each format level needs fixtures; see docs/compatibility-guards.md")
                 .exists();
         return file;
     }

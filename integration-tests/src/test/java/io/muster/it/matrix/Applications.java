@@ -57,7 +57,7 @@ final class Applications {
         if (Api.HAS_CHECKPOINTS) {
             rows.addAll(List.of(new CheckpointedConsumer(), new HourlyJob()));
         }
-        if (event == Event.JOIN) { // in a drain or a stop, its calls time out: see docs/ownership.md
+        if (event == Event.JOIN) { // in a drain or a stop, its calls time out: see docs/hand-overs.md
             rows.add(callsInGuards());
         }
         return rows;
