@@ -21,8 +21,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The program of each guide runs on three processes, through its first start, a rolling restart and a pause of its resource. The classes
- * that a guide leaves to its reader are in the test resource {@code guides/PAGE.txt}.
+ * The program of each guide runs on three processes, through its first start, a rolling restart and a pause of its resource. It uses the
+ * guide's stand-ins for the reader's own classes.
  */
 @Tag("tools")
 class HealthyGuidesIT {
@@ -45,11 +45,12 @@ class HealthyGuidesIT {
     @ParameterizedTest
     @MethodSource("guides")
     void aHealthyRunWarnsOfNoResource(String guide) throws Exception {
-        String program = find("(?s)```java " + guide + "\n(.*?)```", Files.readString(GUIDES.resolve(guide + ".md")));
+        String page = Files.readString(GUIDES.resolve(guide + ".md"));
+        String program = find("(?s)```java " + guide + "\n(.*?)```", page);
         String mainClass = find("public final class (\\w+)", program);
         String resource = find("\\.resource\\(\"(\\w+)\"", program);
         String source = program.replace("new InetSocketAddress(", "new InetSocketAddress(\"127.0.0.1\", ")
-                + Files.readString(Path.of("src/test/resources/guides", guide + ".txt"));
+                + String.join("", Script.found("(?s)```java " + guide + "-stand-ins\n(.*?)```", page));
         Path file = Files.writeString(dir.resolve(mainClass + ".java"), source);
 
         try (URLClassLoader classes =
@@ -92,7 +93,7 @@ class HealthyGuidesIT {
         for (NodeProcess node : cluster.nodes()) {
             int port = cluster.freePort();
             node.setHostProgram(main);
-            node.setEnvironment(Map.of("MUSTER_BROKER_ENDPOINTS", "http=127.0.0.1:" + port));
+            node.setEnvironment(Map.of("MUSTER_BROKER_ENDPOINTS", "http=127.0.0.1:" + port + ",replica=127.0.0.1:" + port));
             Path data = Files.createDirectory(dir.resolve("application-" + node.id()));
             arguments.add(program.contains("Path.of(args[1])") ? data.toString() : Integer.toString(port));
         }

@@ -45,80 +45,38 @@ class GuidesTest {
     /** The matrix shortens it, so that a hot partition shows soon. */
     private static final String LOAD_INTERVAL = "broker.load.interval.ms";
 
-    /** The reader's own classes, which follow the program in its file. */
-    private static final String INVOICES = """
-            final class Invoices {
-                static void send(int partition, long epoch) throws Exception {}
-            }
-            """;
-
-    private static final String ORDER_STORE = """
-            final class OrderStore {
-                static void claim(Ownership ownership) throws Exception {}
-                static void add(Ownership ownership, String order) throws Exception {}
-            }
-            """;
-
-    private static final String EVENTS_AND_INDEX = """
-            interface Events {
-                static List<String> poll(int stream, long cursor, Duration timeout) throws Exception { return List.of(); }
-            }
-            interface Index {
-                static void write(List<String> batch, long epoch) throws Exception {}
-            }
-            """;
-
-    private static final String LOGS = """
-            interface Log {
-                void follow(ReplicaView view);
-                void rejectEpochsBelow(long epoch);
-                long append(long epoch, byte[] message) throws IOException;
-                long highWatermark();
-                long lastEpoch();
-                long end();
-            }
-            final class Logs {
-                Logs(Path dir) {}
-                native void open(Partition partition) throws IOException;
-                native Log get(Partition partition);
-                native void delete(Partition partition) throws IOException;
-                native java.util.List<Partition> onDisk() throws IOException;
-                native void serve(LogBroker broker) throws IOException;
-            }
-            """;
-
     /** {@code DocBlocksTest} looks for these fences. */
     enum Guide {
-        JOB_RUNNER("hourly-job", "Billing", INVOICES, "```java job-runner\n", "```properties job-runner-settings\n"),
+        JOB_RUNNER("hourly-job", "Billing", "", "```java job-runner\n", "```properties job-runner-settings\n"),
         ROUTED_SERVICE(
                 "routed-service",
                 "OrderService",
-                ORDER_STORE,
+                "```java routed-service-stand-ins\n",
                 "```java routed-service\n",
                 "```properties routed-service-settings\n"),
         CONSUMER(
                 "checkpointed-consumer",
                 "Indexer",
-                EVENTS_AND_INDEX,
+                "```java consumer-stand-ins\n",
                 "```java consumer\n",
                 "```properties consumer-settings\n"),
         REPLICATED_STORE(
                 "replicated-log",
                 "LogBroker",
-                LOGS,
+                "```java replicated-store-stand-ins\n",
                 "```java replicated-store\n",
                 "```properties replicated-store-settings\n");
 
         final String row;
         final String mainClass;
-        final String ownClasses;
+        final String standInsFence;
         final String programFence;
         final String settingsFence;
 
-        Guide(String row, String mainClass, String ownClasses, String programFence, String settingsFence) {
+        Guide(String row, String mainClass, String standInsFence, String programFence, String settingsFence) {
             this.row = row;
             this.mainClass = mainClass;
-            this.ownClasses = ownClasses;
+            this.standInsFence = standInsFence;
             this.programFence = programFence;
             this.settingsFence = settingsFence;
         }
@@ -140,7 +98,7 @@ class GuidesTest {
     @EnumSource
     void theProgramDeclaresTheResourceOfItsRow(Guide guide) throws Exception {
         Path source = Files.writeString(
-                dir.resolve(guide.mainClass + ".java"), guide.block(guide.programFence) + guide.ownClasses);
+                dir.resolve(guide.mainClass + ".java"), guide.block(guide.programFence) + (guide.standInsFence.isEmpty() ? "" : guide.block(guide.standInsFence)));
         ByteArrayOutputStream errors = new ByteArrayOutputStream();
         int failed = ToolProvider.getSystemJavaCompiler()
                 .run(null, null, errors, "-proc:none", "-cp", System.getProperty("java.class.path"), source.toString());
