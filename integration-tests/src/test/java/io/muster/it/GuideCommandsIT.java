@@ -35,7 +35,9 @@ class GuideCommandsIT {
                     .matcher(log)
                     .results()
                     .map(line -> new Indexed(
-                            Long.parseLong(line.group(1)), Long.parseLong(line.group(2)), Long.parseLong(line.group(3))))
+                            Long.parseLong(line.group(1)),
+                            Long.parseLong(line.group(2)),
+                            Long.parseLong(line.group(3))))
                     .toList();
         }
     }
@@ -148,7 +150,8 @@ class GuideCommandsIT {
     /** {@code AdvisedCommandsTest} checks the options of the command. */
     private void assertDeployFits(String certificates, String deploy) throws Exception {
         Script.run(dir, block(certificates));
-        String settings = Script.found("(?s)```properties [\\w-]+\n(.*?)```", page).get(0);
+        String settings =
+                Script.found("(?s)```properties [\\w-]+\n(.*?)```", page).get(0);
         assertCertificatesFit(settings);
         assertThat(dir.resolve(Script.found(" -c (\\S+)", block(deploy)).get(0)))
                 .exists();
@@ -165,10 +168,14 @@ class GuideCommandsIT {
     }
 
     private String run(String commands) throws Exception {
-        String printed = Script.run(dir, NO_OPTIMIZER + PORT.matcher(commands).replaceAll(port -> {
-            int base = ports.port(1 + 10 * List.of("700", "701", "800").indexOf(port.group(1)));
-            return Matcher.quoteReplacement("$((" + base + " + " + port.group(2) + "))");
-        }));
+        String printed = Script.run(
+                dir,
+                NO_OPTIMIZER
+                        + PORT.matcher(commands).replaceAll(port -> {
+                            int base = ports.port(
+                                    1 + 10 * List.of("700", "701", "800").indexOf(port.group(1)));
+                            return Matcher.quoteReplacement("$((" + base + " + " + port.group(2) + "))");
+                        }));
         System.out.println(printed);
         return printed;
     }

@@ -93,7 +93,8 @@ class HealthyGuidesIT {
         for (NodeProcess node : cluster.nodes()) {
             int port = cluster.freePort();
             node.setHostProgram(main);
-            node.setEnvironment(Map.of("MUSTER_BROKER_ENDPOINTS", "http=127.0.0.1:" + port + ",replica=127.0.0.1:" + port));
+            node.setEnvironment(
+                    Map.of("MUSTER_BROKER_ENDPOINTS", "http=127.0.0.1:" + port + ",replica=127.0.0.1:" + port));
             Path data = Files.createDirectory(dir.resolve("application-" + node.id()));
             arguments.add(program.contains("Path.of(args[1])") ? data.toString() : Integer.toString(port));
         }

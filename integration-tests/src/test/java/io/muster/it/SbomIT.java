@@ -47,8 +47,9 @@ class SbomIT {
     @Test
     void findsALibraryThatIsNotListed() throws IOException {
         for (JsonObject node : objects("dependencies")) {
-            node.getAsJsonArray("dependsOn").asList().removeIf(ref -> ref.getAsString()
-                    .startsWith("pkg:maven/io.netty/"));
+            node.getAsJsonArray("dependsOn")
+                    .asList()
+                    .removeIf(ref -> ref.getAsString().startsWith("pkg:maven/io.netty/"));
         }
 
         assertThat(unlistedPackages())

@@ -33,7 +33,8 @@ public final class Sbom {
         Map<String, Path> jars = jarsOfClassPath();
         for (JsonElement listed : bom.getAsJsonArray("components").deepCopy()) {
             JsonObject component = listed.getAsJsonObject();
-            // A run without "clean" may find what the previous one added; only Maven's components have hashes. Muster's own jars shade only
+            // A run without "clean" may find what the previous one added; only Maven's components have hashes. Muster's
+            // own jars shade only
             // libraries that their poms declare.
             if (!component.has("hashes") || text(component, "group").equals("io.muster")) {
                 continue;
@@ -41,14 +42,20 @@ public final class Sbom {
             Library host = new Library(text(component, "group"), text(component, "name"), text(component, "version"));
             Path jar = jars.get(host.name() + "-" + host.version() + ".jar");
             if (jar == null) {
-                throw new IOException(file + " lists " + purl(host) + ", which is not on the class path; see cli/pom.xml");
+                throw new IOException(
+                        file + " lists " + purl(host) + ", which is not on the class path; see cli/pom.xml");
             }
             try (ZipFile zip = new ZipFile(jar.toFile())) {
                 new ShadedJar(zip, host).libraries().forEach(library -> add(bom, text(component, "bom-ref"), library));
             }
         }
         Files.writeString(
-                file, new GsonBuilder().setPrettyPrinting().disableHtmlEscaping().create().toJson(bom) + "\n");
+                file,
+                new GsonBuilder()
+                                .setPrettyPrinting()
+                                .disableHtmlEscaping()
+                                .create()
+                                .toJson(bom) + "\n");
     }
 
     /** By file name. */

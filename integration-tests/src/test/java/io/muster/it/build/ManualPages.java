@@ -63,7 +63,10 @@ public final class ManualPages {
 
     /** As GitHub and the site derive it. */
     public static String anchor(String heading) {
-        return heading.strip().toLowerCase(Locale.ROOT).replaceAll("[^\\w -]", "").replace(' ', '-');
+        return heading.strip()
+                .toLowerCase(Locale.ROOT)
+                .replaceAll("[^\\w -]", "")
+                .replace(' ', '-');
     }
 
     /** A page without its code blocks. */

@@ -98,7 +98,9 @@ class GuidesTest {
     @EnumSource
     void theProgramDeclaresTheResourceOfItsRow(Guide guide) throws Exception {
         Path source = Files.writeString(
-                dir.resolve(guide.mainClass + ".java"), guide.block(guide.programFence) + (guide.standInsFence.isEmpty() ? "" : guide.block(guide.standInsFence)));
+                dir.resolve(guide.mainClass + ".java"),
+                guide.block(guide.programFence)
+                        + (guide.standInsFence.isEmpty() ? "" : guide.block(guide.standInsFence)));
         ByteArrayOutputStream errors = new ByteArrayOutputStream();
         int failed = ToolProvider.getSystemJavaCompiler()
                 .run(null, null, errors, "-proc:none", "-cp", System.getProperty("java.class.path"), source.toString());

@@ -26,7 +26,7 @@ class TaughtProgramsTest {
             Map.entry("README.md: Example", "idle-owner"),
             Map.entry("embedding.md: Join a cluster", "closes-store"),
             Map.entry("consumer.md: Program", GuidesTest.Guide.CONSUMER.row),
-            Map.entry("job-runner.md: Program", GuidesTest.Guide.JOB_RUNNER.row),
+            Map.entry("job-runner.md: Without Spring", GuidesTest.Guide.JOB_RUNNER.row),
             Map.entry("replicated-store.md: Program", GuidesTest.Guide.REPLICATED_STORE.row),
             Map.entry("routed-service.md: Program", GuidesTest.Guide.ROUTED_SERVICE.row),
             Map.entry("consumer.md: Run it on a laptop", GuidesTest.Guide.CONSUMER.row),
