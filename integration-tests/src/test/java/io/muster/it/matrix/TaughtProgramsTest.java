@@ -24,6 +24,8 @@ class TaughtProgramsTest {
     /** By the page and the heading of the program. Each of these rows has a class of its own. */
     private static final Map<String, String> ROWS = Map.ofEntries(
             Map.entry("README.md: Example", "idle-owner"),
+            Map.entry("README.md: With Spring", "calendar-job"),
+            Map.entry("job-runner.md: With Spring", "calendar-job"),
             Map.entry("embedding.md: Join a cluster", "closes-store"),
             Map.entry("consumer.md: Program", GuidesTest.Guide.CONSUMER.row),
             Map.entry("job-runner.md: Without Spring", GuidesTest.Guide.JOB_RUNNER.row),

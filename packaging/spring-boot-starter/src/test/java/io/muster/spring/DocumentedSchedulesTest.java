@@ -33,6 +33,11 @@ import org.springframework.core.io.DefaultResourceLoader;
 @Timeout(120)
 @ExtendWith(OutputCaptureExtension.class)
 class DocumentedSchedulesTest {
+    /** This module compiles against parts of two versions of Spring Boot, which no application has together. */
+    private static final String EXCLUDED = "spring.autoconfigure.exclude="
+            + "org.springframework.boot.health.autoconfigure.actuate.endpoint.HealthEndpointAutoConfiguration,"
+            + "org.springframework.boot.autoconfigure.integration.IntegrationAutoConfiguration";
+
     private static final String BEAN = """
             @org.springframework.stereotype.Component
             class Mailer {
@@ -57,6 +62,7 @@ class DocumentedSchedulesTest {
                 ConfigurableApplicationContext application = new SpringApplicationBuilder(
                                 new DefaultResourceLoader(classes), classes.loadClass("billing.BillingApplication"))
                         .web(WebApplicationType.NONE)
+                        .properties(EXCLUDED)
                         .run("--muster.dev=true")) {
             Muster muster = application.getBean(Muster.class);
             await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
