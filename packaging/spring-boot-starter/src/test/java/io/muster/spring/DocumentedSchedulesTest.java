@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,7 +23,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.context.annotation.ImportCandidates;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -33,11 +36,6 @@ import org.springframework.core.io.DefaultResourceLoader;
 @Timeout(120)
 @ExtendWith(OutputCaptureExtension.class)
 class DocumentedSchedulesTest {
-    /** This module compiles against parts of two versions of Spring Boot, which no application has together. */
-    private static final String EXCLUDED = "spring.autoconfigure.exclude="
-            + "org.springframework.boot.health.autoconfigure.actuate.endpoint.HealthEndpointAutoConfiguration,"
-            + "org.springframework.boot.autoconfigure.integration.IntegrationAutoConfiguration";
-
     private static final String BEAN = """
             @org.springframework.stereotype.Component
             class Mailer {
@@ -62,7 +60,7 @@ class DocumentedSchedulesTest {
                 ConfigurableApplicationContext application = new SpringApplicationBuilder(
                                 new DefaultResourceLoader(classes), classes.loadClass("billing.BillingApplication"))
                         .web(WebApplicationType.NONE)
-                        .properties(EXCLUDED)
+                        .properties("spring.autoconfigure.exclude=" + foreignConfigurations())
                         .run("--muster.dev=true")) {
             Muster muster = application.getBean(Muster.class);
             await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
@@ -73,6 +71,13 @@ class DocumentedSchedulesTest {
                 assertThat(output).contains("billing at ");
             });
         }
+    }
+
+    /** This module's class path has parts of two versions of Spring Boot, which no application has together. */
+    private static String foreignConfigurations() {
+        return ImportCandidates.load(AutoConfiguration.class, null).getCandidates().stream()
+                .filter(name -> name.matches("org.springframework.boot.(health|autoconfigure.integration).*"))
+                .collect(Collectors.joining(","));
     }
 
     private static String block(String page, String fence) throws IOException {
