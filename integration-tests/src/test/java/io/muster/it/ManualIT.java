@@ -2,6 +2,7 @@ package io.muster.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.it.build.ManualPages;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,14 +73,20 @@ class ManualIT {
                 for (String link : Script.found("(?:href|src)=\"(?!http)([^\"]+)", Files.readString(page))) {
                     String[] parts = link.split("#", 2);
                     Path target = parts[0].isEmpty() ? page : page.resolveSibling(parts[0]);
-                    if (!Files.exists(target)
-                            || (parts.length > 1 && !Files.readString(target).contains("id=\"" + parts[1] + "\""))) {
+                    if (!Files.exists(target) || (parts.length > 1 && !hasAnchor(target, parts[1]))) {
                         broken.add(page.getFileName() + ": " + link);
                     }
                 }
             }
         }
         assertThat(broken).isEmpty();
+    }
+
+    /** The pages of the examples are not converted to HTML. */
+    private static boolean hasAnchor(Path file, String anchor) throws IOException {
+        return file.toString().endsWith(".md")
+                ? new ManualPages(file.resolveSibling(".")).exists(file.getFileName() + "#" + anchor)
+                : Files.readString(file).contains("id=\"" + anchor + "\"");
     }
 
     @Test
