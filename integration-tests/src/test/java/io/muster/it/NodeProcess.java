@@ -128,7 +128,6 @@ final class NodeProcess extends ManagedProcess {
         if (javaHome != null) {
             command.set(0, javaHome.resolve("bin/java").toString());
         }
-        command.add("-D" + StoreNode.ON_EARLIER_RELEASE + "=" + !home.equals(Distribution.home()));
         command.addAll(List.of(program.getName(), config.toString()));
         command.addAll(nodeArgs);
         command.addAll(List.of(extra));

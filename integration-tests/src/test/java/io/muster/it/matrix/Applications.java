@@ -61,7 +61,7 @@ final class Applications {
         if (Api.HAS_SINGLETONS) {
             rows.add(new CalendarJob());
         }
-        if (event == Event.JOIN) { // in a drain or a stop, its calls time out: see docs/ownership.md
+        if (event == Event.JOIN) { // in a drain or a stop, its calls time out: see docs/hand-overs.md
             rows.add(callsInGuards());
         }
         return rows;

@@ -24,11 +24,16 @@ class TaughtProgramsTest {
     /** By the page and the heading of the program. Each of these rows has a class of its own. */
     private static final Map<String, String> ROWS = Map.ofEntries(
             Map.entry("README.md: Example", "idle-owner"),
+            Map.entry("README.md: With Spring", "calendar-job"),
+            Map.entry("job-runner.md: With Spring", "calendar-job"),
             Map.entry("embedding.md: Join a cluster", "closes-store"),
             Map.entry("consumer.md: Program", GuidesTest.Guide.CONSUMER.row),
-            Map.entry("job-runner.md: Program", GuidesTest.Guide.JOB_RUNNER.row),
+            Map.entry("job-runner.md: Without Spring", GuidesTest.Guide.JOB_RUNNER.row),
             Map.entry("replicated-store.md: Program", GuidesTest.Guide.REPLICATED_STORE.row),
             Map.entry("routed-service.md: Program", GuidesTest.Guide.ROUTED_SERVICE.row),
+            Map.entry("consumer.md: Run it on a laptop", GuidesTest.Guide.CONSUMER.row),
+            Map.entry("replicated-store.md: Run it on a laptop", GuidesTest.Guide.REPLICATED_STORE.row),
+            Map.entry("routed-service.md: Run it on a laptop", GuidesTest.Guide.ROUTED_SERVICE.row),
             Map.entry("recipes.md: Token row", "token-row"),
             Map.entry("recipes.md: Claim by rename", "token-row"),
             Map.entry("recipes.md: Stores that lock", "locked-store"),
