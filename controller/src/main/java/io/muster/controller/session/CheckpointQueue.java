@@ -26,6 +26,8 @@ public final class CheckpointQueue {
 
     /** Ten batches a second use up the offsets of a generation in 13 years. */
     static final long INTERVAL_NS = 100_000_000;
+    /** So many batches may follow each other at once after an idle time, for callers that wait for one save before the next. */
+    static final int BURST_BATCHES = 5;
 
     static final int BYTES_PER_SECOND = 256 << 10;
     private static final long BYTES_PER_BATCH = BYTES_PER_SECOND * INTERVAL_NS / 1_000_000_000;
@@ -40,10 +42,14 @@ public final class CheckpointQueue {
 
     private final Set<Sender> withUrgent = new LinkedHashSet<>();
     private boolean isBatchInProgress;
-    /** The last batch failed, so urgent saves wait for the interval too. */
+    /** The last batch failed, so all saves wait for the interval. */
     private boolean backsOff;
 
+    /** When the rate of batches allows the next one. It lies in the past while a part of the burst is left. */
+    private long nextSlotNs = Long.MIN_VALUE;
+    /** When the rate of bytes allows it too. */
     private long ordinaryDueNs = Long.MIN_VALUE;
+
     private long retryNs;
 
     /** @param wake has {@link #submitDue} called soon */
@@ -158,7 +164,8 @@ public final class CheckpointQueue {
         take(true, URGENT_BYTES_PER_BATCH, batch);
         if (nowNs >= ordinaryDueNs && !withOrdinary.isEmpty()) {
             long bytes = take(false, BYTES_PER_BATCH, batch);
-            ordinaryDueNs = nowNs + Math.max(INTERVAL_NS, bytes * 1_000_000_000 / BYTES_PER_SECOND);
+            nextSlotNs = Math.max(nextSlotNs, nowNs - (BURST_BATCHES - 1) * INTERVAL_NS) + INTERVAL_NS;
+            ordinaryDueNs = Math.max(nextSlotNs, nowNs + bytes * 1_000_000_000 / BYTES_PER_SECOND);
         }
         isBatchInProgress = true;
         retryNs = nowNs + INTERVAL_NS;

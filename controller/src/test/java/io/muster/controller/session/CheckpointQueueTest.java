@@ -70,14 +70,52 @@ class CheckpointQueueTest {
                 .sum();
     }
 
-    @Test
-    void aLoneSaveIsSubmittedAtOnceAndACrowdTenTimesASecond() {
-        CheckpointQueue.Sender sender = sender(1);
-        for (int ms = 0; ms < 1000; ms++) {
+    /** Adds a save in each millisecond, and returns the milliseconds in which a batch was submitted. */
+    private List<Integer> crowd(CheckpointQueue.Sender sender, int durationMs) {
+        List<Integer> batchMs = new ArrayList<>();
+        for (int ms = 0; ms < durationMs; ms++) {
+            int before = batches.size();
             sender.add(saves(1, 100));
             pass(1);
-            assertThat(batches).hasSize(1 + ms / 100);
+            if (batches.size() > before) {
+                batchMs.add(ms);
+            }
         }
+        return batchMs;
+    }
+
+    @Test
+    void aCrowdGetsABurstAndThenTenBatchesASecond() {
+        assertThat(crowd(sender(1), 1000)).containsExactly(0, 1, 2, 3, 4, 100, 200, 300, 400, 500, 600, 700, 800, 900);
+    }
+
+    @Test
+    void aShortSeriesOfSavesEverySecondNeverWaits() {
+        CheckpointQueue.Sender sender = sender(1);
+        for (int second = 0; second < 10; second++) {
+            assertThat(crowd(sender, 3)).containsExactly(0, 1, 2);
+            pass(997);
+        }
+    }
+
+    @Test
+    void aLongIdleTimeEarnsOnlyOneBurst() {
+        CheckpointQueue.Sender sender = sender(1);
+        crowd(sender, 1);
+        nowNs += 3_600_000 * MS;
+
+        assertThat(crowd(sender, 150)).containsExactly(0, 1, 2, 3, 4, 100);
+    }
+
+    @Test
+    void burstsDoNotRaiseTheAverageRate() {
+        CheckpointQueue.Sender sender = sender(1);
+        for (int round = 0; round < 100; round++) {
+            crowd(sender, 10);
+            pass(290);
+        }
+
+        assertThat(batches).hasSizeBetween(300, 300 + CheckpointQueue.BURST_BATCHES);
     }
 
     @Test
