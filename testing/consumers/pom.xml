@@ -21,6 +21,7 @@
     <service.phase>none</service.phase>
     <service.goal>verify</service.goal>
     <debezium.phase>none</debezium.phase>
+    <flink.phase>none</flink.phase>
     <service.tags>deploy</service.tags>
     <!-- no class path is made of these dependencies -->
     <enforcer.skip>true</enforcer.skip>
@@ -105,6 +106,7 @@
               <projectsDirectory>../../examples</projectsDirectory>
               <pomExcludes>
                 <pomExclude>debezium/pom.xml</pomExclude>
+                <pomExclude>flink/pom.xml</pomExclude>
               </pomExcludes>
               <cloneProjectsTo>${project.build.directory}/examples</cloneProjectsTo>
               <reportsDirectory>${project.build.directory}/example-reports</reportsDirectory>
@@ -172,6 +174,36 @@
               </goals>
               <profiles>
                 <profile>postgres</profile>
+              </profiles>
+              <properties>
+                <exec.executable>bash</exec.executable>
+                <exec.args>run.sh</exec.args>
+              </properties>
+              <streamLogs>true</streamLogs>
+              <timeoutInSeconds>900</timeoutInSeconds>
+            </configuration>
+          </execution>
+          <!-- The Flink example: its faults, then run.sh. -->
+          <execution>
+            <id>flink</id>
+            <phase>${flink.phase}</phase>
+            <goals>
+              <goal>install</goal>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <projectsDirectory>../../examples</projectsDirectory>
+              <pomIncludes combine.self="override">
+                <pomInclude>flink/pom.xml</pomInclude>
+              </pomIncludes>
+              <cloneProjectsTo>${project.build.directory}/flink</cloneProjectsTo>
+              <reportsDirectory>${project.build.directory}/flink-reports</reportsDirectory>
+              <goals>
+                <goal>verify</goal>
+                <goal>org.codehaus.mojo:exec-maven-plugin:3.6.3:exec</goal>
+              </goals>
+              <profiles>
+                <profile>faults</profile>
               </profiles>
               <properties>
                 <exec.executable>bash</exec.executable>

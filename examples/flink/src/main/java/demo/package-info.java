@@ -1,0 +1,5 @@
+/** A local Flink cluster with one job, for {@code run.sh} and the test of faults. An application needs none of this. */
+@NullMarked
+package demo;
+
+import org.jspecify.annotations.NullMarked;
