@@ -7,11 +7,15 @@ import io.muster.it.lab.Skip;
 import io.muster.rpc.v1.CreateResourceRequest;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,6 +33,7 @@ class FootprintIT {
     private static final int LARGE_ENTRIES = 25;
 
     private static final int LARGE_RESOURCES = 300;
+    private static final int STALLED_READERS = 100;
 
     @TempDir
     Path dir;
@@ -49,7 +54,7 @@ class FootprintIT {
                         .setReplicas(1)
                         .putProperties("text", (i + "-").repeat(7_500).substring(0, 15_000)));
             }
-            cluster.create("many", 30_000, 2);
+            cluster.create("many", 45_000, 2);
             for (int i = 0; i < LARGE_ENTRIES; i++) {
                 assertThat(ask(cluster, controller, Question.APPEND)).isEqualTo("COMMITTED");
             }
@@ -58,6 +63,10 @@ class FootprintIT {
                     "the snapshot is installed", () -> absent.output().contains("Loaded the snapshot of offset"));
             cluster.awaitUnfenced(1, 2, 3);
             cluster.awaitCanStop(controller.id());
+
+            for (Socket reader : stalledReaders(controller)) {
+                reader.close();
+            }
 
             cluster.setPatience(Duration.ofMinutes(2)); // the thread that loaded the log ends after one
             for (NodeProcess node : cluster.nodes()) {
@@ -166,6 +175,22 @@ class FootprintIT {
     private static void startAll(ProcessCluster cluster) {
         cluster.nodes().forEach(NodeProcess::start);
         cluster.awaitUnfenced(1, 2, 3);
+    }
+
+    /** Each gets a response of megabytes, and does not read it. */
+    private static List<Socket> stalledReaders(NodeProcess node) throws IOException {
+        List<Socket> readers = new ArrayList<>();
+        for (int i = 0; i < STALLED_READERS; i++) {
+            Socket reader = new Socket();
+            readers.add(reader);
+            reader.setReceiveBufferSize(4_096);
+            reader.connect(new InetSocketAddress(node.host(), node.httpPort()));
+            reader.getOutputStream()
+                    .write("GET /routes HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+            assertThat(new String(reader.getInputStream().readNBytes(12), StandardCharsets.US_ASCII))
+                    .isEqualTo("HTTP/1.1 200");
+        }
+        return readers;
     }
 
     private static String ask(ProcessCluster cluster, NodeProcess node, Question question) throws IOException {

@@ -78,12 +78,11 @@ final class SessionTimer implements AutoCloseable {
 
     private void checkLease() {
         leaseCheck.within(untilBusyMs());
-        boolean isBusy = isAgentBusy();
-        if (isBusy || !voters.isIdle()) {
-            sessionCheck.within(isBusy ? 0 : PERIOD_MS);
-        }
-        if (isBusy) {
+        if (isAgentBusy()) {
             core.requestLeaseIfDue(clock.getAsLong());
+            sessionCheck.within(0);
+        } else if (!voters.isIdle()) {
+            sessionCheck.within(PERIOD_MS);
         }
     }
 

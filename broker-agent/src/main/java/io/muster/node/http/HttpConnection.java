@@ -21,6 +21,7 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.TooLongHttpHeaderExcepti
 import io.grpc.netty.shaded.io.netty.handler.codec.http.TooLongHttpLineException;
 import io.grpc.netty.shaded.io.netty.util.concurrent.ScheduledFuture;
 import io.muster.logging.SafeLogger;
+import io.muster.net.DirectMemory;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -242,6 +243,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
                 // lose the response. The deadline is the fallback.
                 var unusedToo = channel.shutdownOutput();
             } else {
+                DirectMemory.logIfExhausted(sent.cause());
                 var unusedToo = context.close();
             }
         });
@@ -266,6 +268,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        DirectMemory.logIfExhausted(cause);
         // clients may reset connections at any time, so this is not a warning
         LOG.debug("An HTTP connection failed: {}", cause.toString());
         var unused = context.close();

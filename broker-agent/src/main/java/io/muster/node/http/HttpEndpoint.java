@@ -138,14 +138,13 @@ public final class HttpEndpoint implements AutoCloseable {
                 .group(loop)
                 .channel(NioServerSocketChannel.class)
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)
-                .option(ChannelOption.ALLOCATOR, HeapBuffers.ALLOCATOR)
-                .childOption(ChannelOption.ALLOCATOR, HeapBuffers.ALLOCATOR)
+                .option(ChannelOption.ALLOCATOR, HeapBuffers.ONLY_HEAP)
+                .childOption(ChannelOption.ALLOCATOR, HeapBuffers.ONLY_HEAP)
                 .childHandler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel channel) {
                         tls.ifPresent(context -> secure(channel, context));
-                        HeapBuffers.readingToHeap(channel)
-                                .pipeline()
+                        channel.pipeline()
                                 .addLast(new SlicedWrites())
                                 .addLast(new HttpServerCodec(decoding))
                                 .addLast(new HttpConnection(limits, visitors, metrics, health, routes, site));

@@ -8,7 +8,7 @@ import io.grpc.netty.shaded.io.netty.handler.stream.ChunkedStream;
 import io.grpc.netty.shaded.io.netty.handler.stream.ChunkedWriteHandler;
 import io.muster.net.DirectMemory;
 
-/** Writes a large response in slices, as the client reads it. Netty would copy all of it to direct memory at once. */
+/** Writes a large response in slices, as the client reads it. Otherwise all of it would be copied to direct memory at once. */
 final class SlicedWrites extends ChunkedWriteHandler {
     private static final int SLICE_BYTES = DirectMemory.IO_BYTES_MAX / 2;
 

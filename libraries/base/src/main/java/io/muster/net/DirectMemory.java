@@ -3,6 +3,7 @@ package io.muster.net;
 import io.muster.logging.SafeLogger;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /** Reports that the JVM's direct memory is exhausted. Netty and gRPC only close the connection that needed it. Thread-safe. */
 public final class DirectMemory {
@@ -24,8 +25,11 @@ public final class DirectMemory {
                 && String.valueOf(error.getMessage()).contains("irect");
     }
 
-    /** Logs a failed allocation for a connection, at most once in ten seconds. */
-    public static void logFailure(OutOfMemoryError error) {
+    /** Logs the failure of a connection if it is for a lack of direct memory, at most once in ten seconds. */
+    public static void logIfExhausted(@Nullable Throwable error) {
+        if (error == null || !isExhausted(error)) {
+            return;
+        }
         long nowNs = System.nanoTime();
         long lastNs = loggedNs.get();
         if (nowNs - lastNs >= LOG_INTERVAL_NS && loggedNs.compareAndSet(lastNs, nowNs)) {

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -32,6 +33,7 @@ public final class VoterAddresses implements AutoCloseable {
     private final BiConsumer<String, HostPort> relocate;
     private final Map<HostPort, VoterSeat> reports = new ConcurrentHashMap<>();
     private final Alarm alarm = SharedThreads.alarm(NAME, this::checkLater);
+    private final AtomicBoolean isChecking = new AtomicBoolean();
     private volatile boolean isStarted;
 
     /**
@@ -70,8 +72,16 @@ public final class VoterAddresses implements AutoCloseable {
     }
 
     private void checkLater() {
+        if (isChecking.getAndSet(true)) {
+            alarm.within(CHECK_MS);
+            return;
+        }
         var unused = SharedThreads.after(0, Surviving.failures(NAME, () -> {
-            check();
+            try {
+                check();
+            } finally {
+                isChecking.set(false);
+            }
             if (!voters.get().containsAll(reports.values())) {
                 alarm.within(CHECK_MS);
             }
@@ -84,7 +94,7 @@ public final class VoterAddresses implements AutoCloseable {
     }
 
     /** Relocates the voters that have moved. Blocks only if there are any. */
-    synchronized void check() {
+    void check() {
         for (VoterSeat voter : voters.get()) {
             List<String> reported = reports.values().stream()
                     .filter(seat -> seat.raftId().equals(voter.raftId()) && seat.nodeId() == voter.nodeId())

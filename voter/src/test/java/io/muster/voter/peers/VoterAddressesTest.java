@@ -1,13 +1,18 @@
 package io.muster.voter.peers;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.muster.metadata.log.VoterSeat;
 import io.muster.net.HostPort;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
 class VoterAddressesTest {
@@ -29,6 +34,27 @@ class VoterAddressesTest {
 
         report("a", "2-abc", 2, "new:1");
         assertThat(moves).isEqualTo(Map.of("2-abc", "new:1"));
+    }
+
+    @Test
+    void aReportStartsChecksThatRunOneAtATimeUntilTheVoterIsFollowed() {
+        var checks = new AtomicInteger();
+        var reachable = new CompletableFuture<Boolean>();
+        var seat = new AtomicReference<>(new VoterSeat("2", 2, "old:1"));
+        try (var started = new VoterAddresses(
+                () -> List.of(seat.get()),
+                endpoint -> checks.incrementAndGet() > 1 || reachable.join(),
+                (raftId, endpoint) -> seat.set(new VoterSeat(raftId, 2, endpoint.toString())))) {
+            started.start();
+            started.report(new HostPort("a", 2), Optional.of(new VoterSeat("2", 2, "new:1")));
+            await().until(() -> checks.get() == 1);
+            started.report(new HostPort("a", 2), Optional.of(new VoterSeat("2", 2, "new:1")));
+            await().during(Duration.ofMillis(1_100)).until(() -> checks.get() == 1);
+
+            reachable.complete(false);
+
+            await().until(() -> seat.get().endpoint().equals("new:1"));
+        }
     }
 
     @Test

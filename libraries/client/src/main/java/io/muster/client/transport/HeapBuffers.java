@@ -1,8 +1,10 @@
 package io.muster.client.transport;
 
+import io.grpc.netty.shaded.io.netty.buffer.AbstractByteBufAllocator;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
 import io.grpc.netty.shaded.io.netty.buffer.PooledByteBufAllocator;
+import io.grpc.netty.shaded.io.netty.buffer.UnpooledHeapByteBuf;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
@@ -15,8 +17,11 @@ import java.util.concurrent.Executor;
  * size of a message nor on the number of processors. Thread-safe.
  */
 public final class HeapBuffers {
-    /** For each connection and listener. */
+    /** For the connections of gRPC. */
     public static final ByteBufAllocator ALLOCATOR = new Allocator();
+
+    /** For NIO connections whose peers may not read. What waits for them stays on the heap, and takes no lock that gRPC needs. */
+    public static final ByteBufAllocator ONLY_HEAP = new OnlyHeap();
 
     private static final ChannelHandler COPY = new CopyToHeap();
 
@@ -47,9 +52,27 @@ public final class HeapBuffers {
             try {
                 return super.newDirectBuffer(initialCapacity, maxCapacity);
             } catch (OutOfMemoryError e) {
-                DirectMemory.logFailure(e);
+                DirectMemory.logIfExhausted(e);
                 throw e;
             }
+        }
+    }
+
+    /** The JDK copies each read and write through a buffer of the thread. */
+    private static final class OnlyHeap extends AbstractByteBufAllocator {
+        @Override
+        protected ByteBuf newHeapBuffer(int initialCapacity, int maxCapacity) {
+            return new UnpooledHeapByteBuf(this, initialCapacity, maxCapacity);
+        }
+
+        @Override
+        protected ByteBuf newDirectBuffer(int initialCapacity, int maxCapacity) {
+            return newHeapBuffer(initialCapacity, maxCapacity);
+        }
+
+        @Override
+        public boolean isDirectBufferPooled() {
+            return false;
         }
     }
 

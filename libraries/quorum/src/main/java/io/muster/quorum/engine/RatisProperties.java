@@ -29,9 +29,13 @@ final class RatisProperties {
     /** Direct memory, and the least that Ratis accepts: the largest entry with its length and checksum. The default is twice that. */
     private static final SizeInBytes WRITE_BUFFER_BYTES = SizeInBytes.valueOf(APPEND_BYTES.getSize() + 8);
 
-    /** Each thread that reads or writes a chunk keeps direct memory of this size. Eight chunks are in flight, which fills gRPC's window. */
+    /** Each thread that reads or writes a chunk keeps direct memory of this size. */
     private static final SizeInBytes SNAPSHOT_CHUNK_BYTES = SizeInBytes.valueOf(128L << 10);
 
+    /** Ratis's limit for chunks in flight, which {@link SnapshotChunks} keeps it from reaching. */
+    private static final int SNAPSHOT_CHUNKS_MAX = 240;
+
+    private static final int SNAPSHOT_CHUNK_TIMEOUT_MS = 24_000;
     private static final int FIRST_ELECTION_MIN_MS = 150;
     private static final int FIRST_ELECTION_MAX_MS = 300;
 
@@ -119,6 +123,9 @@ final class RatisProperties {
         RaftServerConfigKeys.Log.setPurgeGap(p, 1);
         RaftServerConfigKeys.Log.Appender.setInstallSnapshotEnabled(p, true);
         RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(p, SNAPSHOT_CHUNK_BYTES);
+        // the timeout of a chunk is the product of these two
+        GrpcConfigKeys.Server.setInstallSnapshotRequestElementLimit(p, SNAPSHOT_CHUNKS_MAX);
+        GrpcConfigKeys.Server.setInstallSnapshotRequestTimeout(p, ms(SNAPSHOT_CHUNK_TIMEOUT_MS / SNAPSHOT_CHUNKS_MAX));
     }
 
     private static TimeDuration ms(long value) {

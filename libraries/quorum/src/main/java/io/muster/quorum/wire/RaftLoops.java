@@ -51,7 +51,7 @@ public final class RaftLoops extends NioEventLoopGroup {
                 .setServerSslContextForClient(
                         GrpcUtil.buildSslContextForClient(GrpcConfigKeys.Server.tlsConf(parameters)))
                 .setCustomizer((listener, types) -> customizer.customize(
-                        listener.channelType(NioServerSocketChannel.class)
+                        listener.channelFactory(Listener::new)
                                 .bossEventLoopGroup(loops)
                                 .workerEventLoopGroup(loops),
                         types));
@@ -80,6 +80,14 @@ public final class RaftLoops extends NioEventLoopGroup {
         return ImmediateEventExecutor.INSTANCE.newSucceededFuture(null);
     }
 
+    /** NIO would close the port after an OutOfMemoryError in an accept, and the voter would stay deaf. */
+    private static final class Listener extends NioServerSocketChannel {
+        @Override
+        protected boolean closeOnReadError(Throwable cause) {
+            return !isActive();
+        }
+    }
+
     /** Repeats {@code io.muster.client.transport.HeapBuffers} for the Netty inside Ratis. NIO can read to the heap without a handler. */
     private static final class Allocator extends PooledByteBufAllocator {
         private static final int PAGE_BYTES = 8192;
@@ -99,7 +107,7 @@ public final class RaftLoops extends NioEventLoopGroup {
             try {
                 return super.newDirectBuffer(initialCapacity, maxCapacity);
             } catch (OutOfMemoryError e) {
-                DirectMemory.logFailure(e);
+                DirectMemory.logIfExhausted(e);
                 throw e;
             }
         }
