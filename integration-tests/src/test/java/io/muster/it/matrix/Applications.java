@@ -53,12 +53,16 @@ final class Applications {
                 new FencedConsumer(),
                 new LockedStore(),
                 new SlotReader(),
-                new RolePoller(),
                 new DailyJob()));
         if (Api.HAS_CHECKPOINTS) {
             rows.addAll(List.of(new CheckpointedConsumer(), new HourlyJob()));
         }
-        if (Api.HAS_SINGLETONS) {
+        // While a join's other moves wait, balancing evens out the totals with singletons, and may move one away and
+        // back.
+        if (event != Event.JOIN) {
+            rows.add(new RolePoller());
+        }
+        if (event != Event.JOIN && Api.HAS_SINGLETONS) {
             rows.add(new CalendarJob());
         }
         if (event == Event.JOIN) { // in a drain or a stop, its calls time out: see docs/ownership.md

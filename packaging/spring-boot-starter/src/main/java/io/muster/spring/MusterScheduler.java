@@ -106,7 +106,8 @@ final class MusterScheduler implements BeanFactoryPostProcessor, SmartInitializi
             return;
         }
         methods.forEach(method -> beans().getBean(method.bean())); // Spring knows no task of a lazy bean yet
-        List<Task> ours = processors().stream().flatMap(name -> beans().getBean(name, ScheduledTaskHolder.class).getScheduledTasks().stream())
+        List<Task> ours = processors().stream()
+                .flatMap(name -> beans().getBean(name, ScheduledTaskHolder.class).getScheduledTasks().stream())
                 .map(ScheduledTask::getTask)
                 .filter(task -> task.getRunnable() instanceof SchedulingAwareRunnable runnable
                         && ScheduledMethod.isMuster(runnable.getQualifier(), environment))

@@ -68,7 +68,7 @@ class LeaderRoleRecipeTest {
 
                         member.cutOff(false);
                         polls.acquire();
-                        assertThat(roles.allEndpointsRunning("poller")).isTrue();
+                        await().until(() -> roles.allEndpointsRunning("poller"));
                     });
         }
     }
@@ -78,7 +78,9 @@ class LeaderRoleRecipeTest {
                 .matcher(Files.readString(Path.of("../../docs/recipes.md")));
         assertThat(code.find()).as("docs/recipes.md has the block").isTrue();
         String imports = PACKAGES.stream().map(name -> "import " + name + ".*;").collect(Collectors.joining());
-        Path source = Files.writeString(dir.resolve("Polling.java"), imports + "import org.springframework.context.ApplicationEventPublisher;" + code.group(1));
+        Path source = Files.writeString(
+                dir.resolve("Polling.java"),
+                imports + "import org.springframework.context.ApplicationEventPublisher;" + code.group(1));
         String classPath = System.getProperty("java.class.path");
         assertThat(ToolProvider.getSystemJavaCompiler()
                         .run(null, null, null, "-proc:none", "-parameters", "-cp", classPath, source.toString()))

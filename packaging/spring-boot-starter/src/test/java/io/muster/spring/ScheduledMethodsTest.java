@@ -279,13 +279,17 @@ class ScheduledMethodsTest {
     @Tag("gate")
     void aNodeThatRunsNoMethodIsStillAMember() {
         ApplicationContextRunner withoutScheduling = new ApplicationContextRunner()
-                .withConfiguration(AutoConfigurations.of(MusterAutoConfiguration.class, MusterSchedulingAutoConfiguration.class))
+                .withConfiguration(
+                        AutoConfigurations.of(MusterAutoConfiguration.class, MusterSchedulingAutoConfiguration.class))
                 .withPropertyValues("muster.dev=true")
                 .withBean(Often.class, () -> new Often(runs));
         for (ApplicationContextRunner runner : List.of(applications(Off.class), withoutScheduling)) {
             runner.run(application -> {
                 Muster member = application.getBean(Muster.class);
-                assertThat(Answers.await(member.admin().listBrokers()).getBrokers(0).getWorkload().getNone())
+                assertThat(Answers.await(member.admin().listBrokers())
+                                .getBrokers(0)
+                                .getWorkload()
+                                .getNone())
                         .isTrue();
             });
         }

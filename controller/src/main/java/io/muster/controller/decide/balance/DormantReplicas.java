@@ -34,9 +34,9 @@ final class DormantReplicas {
                 boolean mustGo = brokers.isLost(state, id) || brokers.use(brokers.indexOf(id)) == BrokerUse.LEAVING;
                 if (mustGo && state.leader() == PartitionState.NONE && !state.isMoving() && !transitions.isFull()) {
                     holder(state).ifPresent(holder -> {
- transitions.moves().relocate(state, id, brokers.id(holder));
- relocated++;
-});
+                        transitions.moves().relocate(state, id, brokers.id(holder));
+                        relocated++;
+                    });
                 }
             }
         }

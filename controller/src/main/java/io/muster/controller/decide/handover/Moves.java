@@ -128,7 +128,8 @@ public final class Moves {
 
     /** Puts a replica on another broker at once. Only for a stateless partition without an owner. */
     public void relocate(PartitionState state, int from, int to) {
-        int[] replicas = Arrays.stream(state.replicas()).map(id -> id == from ? to : id).toArray();
+        int[] replicas =
+                Arrays.stream(state.replicas()).map(id -> id == from ? to : id).toArray();
         transitions.put(state.edit().replicas(replicas).build());
     }
 
