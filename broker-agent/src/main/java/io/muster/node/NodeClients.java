@@ -1,11 +1,11 @@
 package io.muster.node;
 
-import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.muster.agent.Workload;
 import io.muster.agent.core.port.AgentListener;
 import io.muster.agent.core.port.AgentListeners;
 import io.muster.agent.metrics.AgentMetrics;
+import io.muster.agent.rpc.OwnVoter;
 import io.muster.agent.shell.Agent;
 import io.muster.agent.shell.FeedChoice;
 import io.muster.agent.work.LeadMarks;
@@ -58,9 +58,9 @@ record NodeClients(
         return made;
     }
 
-    private Channel ownVoter(VoterRole voter) {
-        return ClientInterceptors.intercept(
-                new DirectChannel(voter.leases().bindService(), loops.leaseLoop()), channels);
+    private OwnVoter ownVoter(VoterRole voter) {
+        return new OwnVoter(ClientInterceptors.intercept(
+                new DirectChannel(voter.leases().bindService(), loops.leaseLoop()), channels));
     }
 
     /** Follows the whole log from the other voters, or from this node itself if there is no other. */

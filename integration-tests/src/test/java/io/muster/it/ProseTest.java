@@ -48,6 +48,7 @@ class ProseTest {
             new Exemption("Refusals", 1, "a message of the JDK"),
             new Exemption("ErrorReporter", 1, "a message of picocli"),
             new Exemption("StartFailure", 3, "messages of gRPC and Ratis"),
+            new Exemption("DirectMemory", 1, "a message of the JDK and Netty"),
             new Exemption("PeerWatch", 1, "a message of the JDK"),
             new Exemption("Manual", 1, "it prints the first sentence of a help text"),
             new Exemption("Completions", 1, "it quotes a help text for the shell"),

@@ -1,6 +1,5 @@
 package io.muster.agent.rpc;
 
-import io.grpc.Channel;
 import io.muster.client.transport.Channels;
 import io.muster.rpc.v1.ControllerNotice;
 import io.muster.rpc.v1.LeasePromise;
@@ -34,7 +33,7 @@ public final class VoterConnections implements AutoCloseable {
 
     private final Channels channels;
     private final Channels leaseChannels;
-    private final @Nullable Channel ownVoter;
+    private final @Nullable OwnVoter ownVoter;
     private final Set<String> ownEndpoints = new HashSet<>();
     private final ReconnectThrottle throttle;
     private final WatchControllerRequest broker;
@@ -61,13 +60,13 @@ public final class VoterConnections implements AutoCloseable {
     /**
      * Both callbacks run on gRPC's threads and must return at once.
      *
-     * @param ownVoter the lease service of this node's voter; null if it has none
+     * @param ownVoter null if this node has no voter
      * @param onController gets the endpoint and the epoch of a voter that says that it is the controller
      * @param onAnswer gets each voter's answers to {@link #requestLease}
      */
     public VoterConnections(
             Channels channels,
-            @Nullable Channel ownVoter,
+            @Nullable OwnVoter ownVoter,
             ReconnectThrottle throttle,
             WatchControllerRequest broker,
             List<String> bootstrap,
@@ -164,7 +163,7 @@ public final class VoterConnections implements AutoCloseable {
     private LeaseCall newLeaseCall(String endpoint) {
         return new LeaseCall(
                 endpoint,
-                ownEndpoints.contains(endpoint) ? ownVoter : null,
+                ownVoter != null && ownEndpoints.contains(endpoint) ? ownVoter.leases() : null,
                 broker.getClusterId(),
                 this::newestRequest,
                 this::answered,

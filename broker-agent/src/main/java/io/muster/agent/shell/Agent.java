@@ -1,6 +1,5 @@
 package io.muster.agent.shell;
 
-import io.grpc.Channel;
 import io.muster.agent.Partition;
 import io.muster.agent.Workload;
 import io.muster.agent.core.AgentCore;
@@ -11,6 +10,7 @@ import io.muster.agent.core.port.AgentListener;
 import io.muster.agent.core.port.AgentListeners;
 import io.muster.agent.core.port.AgentState;
 import io.muster.agent.core.session.Registrations;
+import io.muster.agent.rpc.OwnVoter;
 import io.muster.agent.rpc.ReconnectThrottle;
 import io.muster.agent.rpc.SessionClient;
 import io.muster.agent.rpc.VoterConnections;
@@ -104,7 +104,7 @@ public final class Agent implements AutoCloseable {
     /**
      * @param marks where it is noted which leads are under way; its owner closes it after the agent
      * @param channels how the controller and the voters are reached
-     * @param ownVoter the lease service of this node's voter; null if it has none
+     * @param ownVoter null if this node has no voter
      * @param feeds where the image comes from
      */
     public Agent(
@@ -114,7 +114,7 @@ public final class Agent implements AutoCloseable {
             CallbackListener callbacks,
             LeadMarks marks,
             Channels channels,
-            @Nullable Channel ownVoter,
+            @Nullable OwnVoter ownVoter,
             FeedChoice feeds) {
         this.settings = settings;
         this.channels = channels;

@@ -2,7 +2,6 @@ package io.muster.agent.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grpc.Channel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.Server;
 import io.grpc.inprocess.InProcessChannelBuilder;
@@ -49,7 +48,7 @@ class VoterConnectionsTest {
     private Runnable reloadCertificates = () -> {};
     private long nowNs;
     private long sequence;
-    private @Nullable Channel ownVoter;
+    private @Nullable OwnVoter ownVoter;
     private boolean hasNews;
     private VoterConnections broker = broker("a:1", "b:1", "c:1");
 
@@ -212,7 +211,7 @@ class VoterConnectionsTest {
         Voter own = new Voter("own:1", 0, Map.of());
         Voter direct = new Voter("unused:1", 0, Map.of());
         Queue<Runnable> loop = new ArrayDeque<>();
-        ownVoter = new DirectChannel(LeaseServiceGrpc.bindService(direct), loop::add);
+        ownVoter = new OwnVoter(new DirectChannel(LeaseServiceGrpc.bindService(direct), loop::add));
         broker = broker("own:1", "a:1");
         var unused = new Voter("a:1", 1, Map.of());
         for (int i = 0; i < 15; i++) {
