@@ -1,10 +1,15 @@
 package io.muster;
 
+import io.muster.agent.ResourceDetails;
 import io.muster.agent.Workload;
 import io.muster.client.ResourceSpec;
+import io.muster.config.BrokerKeys;
 import io.muster.metadata.image.broker.CodeTags;
 import io.muster.metadata.image.resource.Resource;
+import io.muster.node.config.NodeConfig;
+import java.time.Duration;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -23,6 +28,30 @@ final class Singletons {
                     + "' is invalid for a singleton; use 1 to 200 letters, digits, dots, underscores or dashes.");
         }
         return ResourceSpec.of(1, 1).onBrokersWith(CodeTags.of(name)).property(Resource.OPTIONAL_PROPERTY, "true");
+    }
+
+    /**
+     * An existing resource of that name is never changed by a declaration, and other brokers could run it too.
+     *
+     * @throws IllegalStateException if the resource is not that of a singleton
+     */
+    static void check(ResourceDetails resource) {
+        boolean hasTag = resource.requiredTags().keySet().containsAll(CodeTags.of(resource.name()).keySet());
+        if (resource.partitions() > (hasTag ? 1 : 0)) {
+            throw new IllegalStateException("The resource " + resource.name()
+                    + " exists, but not as a singleton, so this job does not run. Give the job another name, or run 'muster resources delete "
+                    + resource.name() + "' and restart a node.");
+        }
+    }
+
+    /** The declarations. A move or a pause of a singleton waits for a running job as long as a stop does, so that the job is not repeated. */
+    Map<String, ResourceSpec> withTimeouts(Map<String, ResourceSpec> declared, NodeConfig config) {
+        long timeoutMs = config.get(BrokerKeys.SHUTDOWN_TIMEOUT_MS);
+        Map<String, ResourceSpec> all = new LinkedHashMap<>(declared);
+        if (timeoutMs > config.get(BrokerKeys.RELEASE_TIMEOUT_MS)) {
+            workloads.keySet().forEach(name -> all.put(name, spec(name).releaseTimeout(Duration.ofMillis(timeoutMs))));
+        }
+        return all;
     }
 
     void add(String name, Workload workload) {

@@ -40,12 +40,29 @@ public final class Workloads {
         if (workloads.isEmpty()) {
             throw new IllegalArgumentException("No workload given; specify at least one resource.");
         }
-        return new ByResource(workloads, null);
+        return new ByResource(workloads, null, false);
     }
 
     /** @param others gets the remaining resources that it handles; null for none */
-    static Workload byResource(Map<String, Workload> workloads, @Nullable Workload others) {
-        return workloads.isEmpty() && others != null ? others : new ByResource(workloads, others);
+    static Workload withSingletons(Map<String, Workload> singletons, @Nullable Workload others) {
+        if (singletons.isEmpty()) {
+            return others == null ? new NoApplication() : others;
+        }
+        return new ByResource(singletons, others, true);
+    }
+
+    /** Like a standalone node, it gets partitions only in a cluster without applications. */
+    private static final class NoApplication implements Restricted {
+        @Override
+        public HandledResources handled() {
+            return HandledResources.NONE;
+        }
+
+        @Override
+        public void lead(Ownership ownership) {}
+
+        @Override
+        public void release(Ownership ownership, Duration timeLeft) {}
     }
 
     /**
@@ -293,8 +310,10 @@ public final class Workloads {
     private static final class ByResource implements Forwarding {
         private final Map<String, Workload> workloads;
         private final @Nullable Workload others;
+        private final boolean areSingletons;
 
-        ByResource(Map<String, Workload> workloads, @Nullable Workload others) {
+        ByResource(Map<String, Workload> workloads, @Nullable Workload others, boolean areSingletons) {
+            this.areSingletons = areSingletons;
             this.workloads = new TreeMap<>(workloads);
             this.others = others;
         }
@@ -353,6 +372,9 @@ public final class Workloads {
 
         @Override
         public void lead(Ownership ownership) throws Exception {
+            if (areSingletons && workloads.containsKey(ownership.partition().resource())) {
+                Singletons.check(ownership.resource());
+            }
             of(ownership.partition()).lead(ownership);
         }
 
@@ -374,7 +396,7 @@ public final class Workloads {
         @Override
         public HandledResources handled() {
             HandledResources rest = others == null ? HandledResources.NONE : Restricted.of(others);
-            if (workloads.isEmpty() || rest.equals(HandledResources.ALL)) {
+            if (rest.equals(HandledResources.ALL)) {
                 return rest;
             }
             Set<String> names = new HashSet<>(rest.names());

@@ -149,6 +149,12 @@ public final class Observation implements Evidence {
         return vitals != null && !vitals.getHonorsCodeTags();
     }
 
+    @Override
+    public boolean honorsCodeTags(int id) {
+        BrokerVitals vitals = broker(id).report().vitals();
+        return vitals != null && vitals.getHonorsCodeTags();
+    }
+
     /** The controller's answer to {@link #neverServed} and to the broker's rollout gate, as fields of a renewal. */
     public LeaseRenewal verdicts(int id) {
         LeaseRenewal.Builder answer = LeaseRenewal.newBuilder();

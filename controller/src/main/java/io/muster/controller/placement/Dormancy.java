@@ -54,11 +54,10 @@ public final class Dormancy {
                         .isPresent();
     }
 
-    /** The running brokers that have the resource's code and tags. A cordon or a replica limit does not count: an operator can end it. */
+    /** The running brokers that have the resource's code. A missing tag, a cordon or a replica limit does not count: an operator can end it. */
     public static Stream<Broker> runners(MetadataImage image, Resource resource) {
         return image.brokerStream()
                 .filter(broker -> broker.isUnfenced()
-                        && Handlers.handles(image, broker.id(), resource)
-                        && broker.carries(resource.requiredTags()));
+                        && Handlers.handles(image, broker.id(), resource));
     }
 }

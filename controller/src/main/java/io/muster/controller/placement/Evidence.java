@@ -77,6 +77,11 @@ public interface Evidence {
         return false;
     }
 
+    /** True if the broker is known to run a later release. */
+    default boolean honorsCodeTags(int broker) {
+        return !ignoresCodeTags(broker);
+    }
+
     default Owners owners() {
         return Owners.NONE;
     }

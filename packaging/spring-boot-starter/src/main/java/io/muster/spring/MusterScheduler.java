@@ -18,7 +18,9 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.EmbeddedValueResolver;
+import org.springframework.context.EnvironmentAware;
 import org.springframework.core.env.Environment;
+import org.springframework.core.env.StandardEnvironment;
 import org.springframework.scheduling.SchedulingAwareRunnable;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.scheduling.annotation.SchedulingConfigurer;
@@ -33,10 +35,10 @@ import org.springframework.scheduling.config.Task;
  * bean: one of those could become the application's default, and a {@link SchedulingConfigurer} could bypass it. For the thread that starts the
  * application.
  */
-final class MusterScheduler implements BeanFactoryPostProcessor, SmartInitializingSingleton, DisposableBean {
+final class MusterScheduler implements BeanFactoryPostProcessor, EnvironmentAware, SmartInitializingSingleton, DisposableBean {
     private static final SafeLogger LOG = SafeLogger.of(MusterScheduler.class);
 
-    private final Environment environment;
+    private Environment environment = new StandardEnvironment();
     private final Map<ScheduledMethod, MethodTasks> tasks = new LinkedHashMap<>();
     private final ScheduledThreadPoolExecutor threads = new ScheduledThreadPoolExecutor(0);
     private @Nullable ConfigurableListableBeanFactory beans;
@@ -44,7 +46,8 @@ final class MusterScheduler implements BeanFactoryPostProcessor, SmartInitializi
     /** Null until the starter creates the member. */
     private volatile @Nullable Map<ScheduledMethod, DeferredWorkload> declared;
 
-    MusterScheduler(Environment environment) {
+    @Override
+    public void setEnvironment(Environment environment) {
         this.environment = environment;
     }
 
@@ -112,6 +115,9 @@ final class MusterScheduler implements BeanFactoryPostProcessor, SmartInitializi
                 .filter(task -> task.getRunnable() instanceof SchedulingAwareRunnable runnable
                         && ScheduledMethod.isMuster(runnable.getQualifier(), environment))
                 .toList();
+        if (methods.isEmpty() && ours.isEmpty()) {
+            return;
+        }
         readTasks(ours.stream().map(Task::toString).collect(Collectors.toCollection(ArrayList::new)));
         // Among configurers of the lowest precedence, Spring calls a registered singleton after those with a
         // definition.
@@ -162,9 +168,6 @@ final class MusterScheduler implements BeanFactoryPostProcessor, SmartInitializi
 
     private void start(ScheduledTaskRegistrar registrar) {
         Map<ScheduledMethod, DeferredWorkload> jobs = declared;
-        if (methods.isEmpty()) {
-            return;
-        }
         if (jobs == null && beans().getBeanNamesForType(MemberLifecycle.class, true, false).length > 0) {
             throw methods.get(0)
                     .unsupported("the application defines its own Muster bean. Remove it, and use a MusterCustomizer");

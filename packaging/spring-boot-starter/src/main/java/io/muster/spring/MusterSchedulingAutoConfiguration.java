@@ -4,7 +4,6 @@ import io.muster.Muster;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Bean;
-import org.springframework.core.env.Environment;
 
 /**
  * Runs each method with {@code @Scheduled(scheduler = "muster")} once in the cluster, in an application with {@code @EnableScheduling}.
@@ -19,8 +18,9 @@ import org.springframework.core.env.Environment;
 public class MusterSchedulingAutoConfiguration {
     static final String SCHEDULER_BEAN = "musterScheduledMethods";
 
+    /** It takes no arguments: resolving one would create the application's factory beans before any post-processor exists. */
     @Bean(SCHEDULER_BEAN)
-    static MusterScheduler musterScheduledMethods(Environment environment) {
-        return new MusterScheduler(environment);
+    static MusterScheduler musterScheduledMethods() {
+        return new MusterScheduler();
     }
 }

@@ -25,13 +25,18 @@ import java.util.concurrent.Flow;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.springframework.beans.factory.FactoryBean;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
+import org.springframework.beans.factory.support.BeanDefinitionBuilder;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.task.TaskSchedulingAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -168,6 +173,8 @@ class ScheduledMethodsTest {
                             .extracting(ResourceInfo::getName)
                             .containsExactlyInAnyOrder("jobs.cron", "jobs.yearly", "hourly", "jobs.later"));
                     assertThat(resources(application))
+                            .as("a move or a pause waits for a run as long as a stop does")
+                            .allMatch(resource -> resource.getFailures().getReleaseTimeoutMs() == 10_000)
                             .extracting(ResourceInfo::getName)
                             .hasSize(6)
                             .doesNotContain("jobs.disabled");
@@ -314,6 +321,41 @@ class ScheduledMethodsTest {
             runs.await("local");
             assertThat(application).doesNotHaveBean(Muster.class);
         });
+    }
+
+    static class Injected {
+        @Autowired
+        @Nullable
+        Runs runs;
+    }
+
+    /** Spring must create it to learn its type. */
+    record Client<T>(Injected service) implements FactoryBean<T> {
+        @Override
+        public @Nullable T getObject() {
+            return null;
+        }
+
+        @Override
+        public Class<?> getObjectType() {
+            return StringBuilder.class;
+        }
+    }
+
+    @Test
+    void anApplicationWithoutSuchAMethodKeepsItsBeansAsTheyAre() {
+        applications()
+                .withBean("service", Injected.class)
+                .withInitializer(context -> ((BeanDefinitionRegistry) context)
+                        .registerBeanDefinition(
+                                "client",
+                                BeanDefinitionBuilder.genericBeanDefinition(Client.class)
+                                        .addConstructorArgReference("service")
+                                        .getBeanDefinition()))
+                .run(application -> {
+                    assertThat(application.getBean(Injected.class).runs).isSameAs(runs);
+                    assertThat(application).doesNotHaveBean(SchedulingConfigurer.class);
+                });
     }
 
     static class Once {

@@ -100,6 +100,23 @@ class DormancyTest {
 
     @Test
     void itsLastBrokerMayNotStopInARollbackToAReleaseThatIgnoresTheTag() {
+        rollBackBroker2();
+
+        assertThat(objections(1)).singleElement().asString().contains("'muster resources delete job'");
+    }
+
+    @Test
+    void aReleaseThatIgnoresTheTagGetsNoDormantReplica() {
+        rollBackBroker2();
+        kill(1);
+        decider.settle();
+        decider.advance(Decider.DELAY_MS + 1);
+        decider.settle();
+
+        assertThat(job().replicas()).containsExactly(1);
+    }
+
+    private void rollBackBroker2() {
         Evidence earlierRelease = new Evidence() {
             @Override
             public boolean isResponding(int broker) {
@@ -117,8 +134,6 @@ class DormancyTest {
             }
         };
         decider.reports(earlierRelease, CopyReports.ASSUMED);
-
-        assertThat(objections(1)).singleElement().asString().contains("'muster resources delete job'");
     }
 
     @Test
