@@ -7,12 +7,12 @@ import io.muster.agent.Ownership;
 import io.muster.agent.Workload;
 import io.muster.client.ResourceSpec;
 import io.muster.client.status.StatusWatch;
+import io.muster.config.ports.PortBlock;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
-import io.muster.config.ports.PortBlock;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -48,16 +48,25 @@ class SingletonsTest {
 
     @Test
     void aSingletonDoesNotRunOnAnOrdinaryResourceOfItsName() {
-        try (Muster withoutWork = node().resource("report", ResourceSpec.of(2, 1)).join()) {
+        try (Muster withoutWork =
+                node().resource("report", ResourceSpec.of(2, 1)).join()) {
             await().atMost(Duration.ofSeconds(30))
                     .ignoreExceptions()
-                    .until(() -> new StatusWatch(withoutWork.admin()).whole().getCluster().getObserved().getServed() == 2);
+                    .until(() -> new StatusWatch(withoutWork.admin())
+                                    .whole()
+                                    .getCluster()
+                                    .getObserved()
+                                    .getServed()
+                            == 2);
         }
 
         try (Muster member = node().singleton("report", job).join()) {
             await().atMost(Duration.ofSeconds(30))
                     .ignoreExceptions()
-                    .until(() -> new StatusWatch(member.admin()).whole().toString().contains("exists, but not as a singleton"));
+                    .until(() -> new StatusWatch(member.admin())
+                            .whole()
+                            .toString()
+                            .contains("exists, but not as a singleton"));
             assertThat(leads).isEmpty();
         }
     }

@@ -57,7 +57,6 @@ public final class Dormancy {
     /** The running brokers that have the resource's code. A missing tag, a cordon or a replica limit does not count: an operator can end it. */
     public static Stream<Broker> runners(MetadataImage image, Resource resource) {
         return image.brokerStream()
-                .filter(broker -> broker.isUnfenced()
-                        && Handlers.handles(image, broker.id(), resource));
+                .filter(broker -> broker.isUnfenced() && Handlers.handles(image, broker.id(), resource));
     }
 }

@@ -35,7 +35,8 @@ import org.springframework.scheduling.config.Task;
  * bean: one of those could become the application's default, and a {@link SchedulingConfigurer} could bypass it. For the thread that starts the
  * application.
  */
-final class MusterScheduler implements BeanFactoryPostProcessor, EnvironmentAware, SmartInitializingSingleton, DisposableBean {
+final class MusterScheduler
+        implements BeanFactoryPostProcessor, EnvironmentAware, SmartInitializingSingleton, DisposableBean {
     private static final SafeLogger LOG = SafeLogger.of(MusterScheduler.class);
 
     private Environment environment = new StandardEnvironment();

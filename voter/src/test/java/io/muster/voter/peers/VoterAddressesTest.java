@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
 class VoterAddressesTest {
@@ -40,11 +40,11 @@ class VoterAddressesTest {
     void aReportStartsChecksThatRunOneAtATimeUntilTheVoterIsFollowed() {
         var checks = new AtomicInteger();
         var reachable = new CompletableFuture<Boolean>();
-        var seat = new AtomicReference<>(new VoterSeat("2", 2, "old:1"));
+        var seats = new CopyOnWriteArrayList<>(List.of(new VoterSeat("2", 2, "old:1")));
         try (var started = new VoterAddresses(
-                () -> List.of(seat.get()),
+                () -> seats,
                 endpoint -> checks.incrementAndGet() > 1 || reachable.join(),
-                (raftId, endpoint) -> seat.set(new VoterSeat(raftId, 2, endpoint.toString())))) {
+                (raftId, endpoint) -> seats.set(0, new VoterSeat(raftId, 2, endpoint.toString())))) {
             started.start();
             started.report(new HostPort("a", 2), Optional.of(new VoterSeat("2", 2, "new:1")));
             await().until(() -> checks.get() == 1);
@@ -53,7 +53,7 @@ class VoterAddressesTest {
 
             reachable.complete(false);
 
-            await().until(() -> seat.get().endpoint().equals("new:1"));
+            await().until(() -> seats.get(0).endpoint().equals("new:1"));
         }
     }
 

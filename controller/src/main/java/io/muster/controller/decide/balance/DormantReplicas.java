@@ -54,7 +54,10 @@ final class DormantReplicas {
     /** An earlier release calls a workload that handles all resources for every replica. */
     private boolean keepsItFromItsWorkload(int id, PartitionState state) {
         return transitions.evidence().honorsCodeTags(id)
-                || image.broker(id).orElseThrow().workload().excludes(state.resource().name());
+                || image.broker(id)
+                        .orElseThrow()
+                        .workload()
+                        .excludes(state.resource().name());
     }
 
     int relocated() {

@@ -181,9 +181,10 @@ final class LeaderAppender extends GrpcLogAppender {
             return null;
         }
         boolean isEmpty = heartbeat || needsNewStream;
-        AppendEntriesRequestProto request = isEmpty || getFollower().getNextIndex() > getRaftLog().getLastCommittedIndex()
-                ? super.newAppendEntriesRequest(callId, isEmpty)
-                : requestOfCommittedEntries(callId);
+        AppendEntriesRequestProto request =
+                isEmpty || getFollower().getNextIndex() > getRaftLog().getLastCommittedIndex()
+                        ? super.newAppendEntriesRequest(callId, isEmpty)
+                        : requestOfCommittedEntries(callId);
         needsNewStream = false;
         // While entries are unacknowledged, an empty append would not carry the index.
         if (request == null
@@ -205,7 +206,8 @@ final class LeaderAppender extends GrpcLogAppender {
      */
     private @Nullable AppendEntriesRequestProto requestOfCommittedEntries(long callId) throws RaftLogIOException {
         try {
-            return Uninterruptibles.getUninterruptibly(reader.submit(() -> super.newAppendEntriesRequest(callId, false)));
+            return Uninterruptibles.getUninterruptibly(
+                    reader.submit(() -> super.newAppendEntriesRequest(callId, false)));
         } catch (ExecutionException e) {
             Throwable cause = Objects.requireNonNull(e.getCause());
             Throwables.throwIfInstanceOf(cause, RaftLogIOException.class);

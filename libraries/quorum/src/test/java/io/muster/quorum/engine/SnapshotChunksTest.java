@@ -41,7 +41,8 @@ class SnapshotChunksTest {
     @Test
     void theSenderWaitsForRepliesButNotOnceTheCallHasFailed() {
         var call = new SnapshotChunks()
-                .interceptCall(RaftServerProtocolServiceGrpc.getInstallSnapshotMethod(), CallOptions.DEFAULT, new Noting());
+                .interceptCall(
+                        RaftServerProtocolServiceGrpc.getInstallSnapshotMethod(), CallOptions.DEFAULT, new Noting());
         call.start(new ClientCall.Listener<>() {}, new Metadata());
         var sender = new FutureTask<>(() -> IntStream.range(0, 100).forEach(i -> call.sendMessage(chunk(i))), true);
         Thread thread = new Thread(sender);
@@ -69,8 +70,8 @@ class SnapshotChunksTest {
             return new ClientCall<>() {
                 @Override
                 public void start(Listener<A> listener, Metadata headers) {
- listeners.add(listener);
- }
+                    listeners.add(listener);
+                }
 
                 @Override
                 public void request(int messages) {}
