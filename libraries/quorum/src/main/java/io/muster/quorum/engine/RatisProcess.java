@@ -3,6 +3,7 @@ package io.muster.quorum.engine;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.logging.SafeLogger;
+import io.muster.quorum.leadership.SnapshotChunks;
 import java.util.List;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
 import org.apache.ratis.thirdparty.io.grpc.InternalConfigurator;

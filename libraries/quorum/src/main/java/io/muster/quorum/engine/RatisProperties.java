@@ -32,7 +32,7 @@ final class RatisProperties {
     /** Each thread that reads or writes a chunk keeps direct memory of this size. */
     private static final SizeInBytes SNAPSHOT_CHUNK_BYTES = SizeInBytes.valueOf(128L << 10);
 
-    /** Ratis's limit for chunks in flight, which {@link SnapshotChunks} keeps it from reaching. */
+    /** Ratis's limit for chunks in flight, which {@code SnapshotChunks} keeps it from reaching. */
     private static final int SNAPSHOT_CHUNKS_MAX = 240;
 
     private static final int SNAPSHOT_CHUNK_TIMEOUT_MS = 24_000;

@@ -80,6 +80,7 @@ final class LeaderAppender extends GrpcLogAppender {
     @Override
     public void run() throws IOException {
         sender = Thread.currentThread();
+        SnapshotChunks.applyToThisThread();
         try {
             if (isAddingItsFollower()) {
                 staging.add(this);

@@ -1,4 +1,4 @@
-package io.muster.quorum.engine;
+package io.muster.quorum.leadership;
 
 import java.util.concurrent.Semaphore;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
@@ -18,19 +18,26 @@ import org.jspecify.annotations.Nullable;
  * reply arrives before that, it fails and sends the whole snapshot again.
  *
  * <p>It also limits the chunks in flight. Ratis's own limit makes the sender wait for the timeout of a chunk even if the call has failed, and
- * a voter that returns meanwhile would get nothing. Stateless.
+ * a voter that returns meanwhile would get nothing. Thread-safe.
  */
-final class SnapshotChunks implements ClientInterceptor {
+public final class SnapshotChunks implements ClientInterceptor {
     /** Enough to fill gRPC's window. */
     static final int IN_FLIGHT = 8;
 
     private static final String METHOD =
             MethodDescriptor.generateFullMethodName(RaftServerProtocolServiceGrpc.SERVICE_NAME, "installSnapshot");
 
+    private static final ThreadLocal<Boolean> IS_SENDER = ThreadLocal.withInitial(() -> false);
+
+    /** Makes it act on the calls that this thread starts. Those of the application's own Ratis servers pass unchanged. */
+    static void applyToThisThread() {
+        IS_SENDER.set(true);
+    }
+
     @Override
     public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
         ClientCall<Q, A> call = next.newCall(method, options);
-        if (!METHOD.equals(method.getFullMethodName())) {
+        if (!METHOD.equals(method.getFullMethodName()) || !IS_SENDER.get()) {
             return call;
         }
         return new SimpleForwardingClientCall<>(call) {

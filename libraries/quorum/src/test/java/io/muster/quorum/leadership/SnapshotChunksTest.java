@@ -1,4 +1,4 @@
-package io.muster.quorum.engine;
+package io.muster.quorum.leadership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -6,10 +6,12 @@ import static org.awaitility.Awaitility.await;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
@@ -26,9 +28,7 @@ class SnapshotChunksTest {
 
     @Test
     void aChunkIsSentOnlyAfterRatisHasNotedIt() {
-        var call = new SnapshotChunks()
-                .interceptCall(
-                        RaftServerProtocolServiceGrpc.getInstallSnapshotMethod(), CallOptions.DEFAULT, new Noting());
+        var call = callOfASender();
 
         call.sendMessage(chunk(1));
         assertThat(sent).isEmpty();
@@ -40,9 +40,7 @@ class SnapshotChunksTest {
 
     @Test
     void theSenderWaitsForRepliesButNotOnceTheCallHasFailed() {
-        var call = new SnapshotChunks()
-                .interceptCall(
-                        RaftServerProtocolServiceGrpc.getInstallSnapshotMethod(), CallOptions.DEFAULT, new Noting());
+        var call = callOfASender();
         call.start(new ClientCall.Listener<>() {}, new Metadata());
         var sender = new FutureTask<>(() -> IntStream.range(0, 100).forEach(i -> call.sendMessage(chunk(i))), true);
         Thread thread = new Thread(sender);
@@ -55,6 +53,29 @@ class SnapshotChunksTest {
 
         assertThatThrownBy(() -> sender.get(10, TimeUnit.SECONDS)).hasMessageContaining("the call has ended");
         assertThat(sent).hasSize(SnapshotChunks.IN_FLIGHT + 1);
+    }
+
+    @Test
+    void theCallsOfOtherThreadsAreLeftAlone() {
+        call().sendMessage(chunk(1));
+
+        assertThat(sent).containsExactly(chunk(1));
+    }
+
+    private ClientCall<InstallSnapshotRequestProto, InstallSnapshotReplyProto> callOfASender() {
+        return CompletableFuture.supplyAsync(
+                        () -> {
+                            SnapshotChunks.applyToThisThread();
+                            return call();
+                        },
+                        task -> new Thread(task).start())
+                .join();
+    }
+
+    private ClientCall<InstallSnapshotRequestProto, InstallSnapshotReplyProto> call() {
+        return new SnapshotChunks()
+                .interceptCall(
+                        RaftServerProtocolServiceGrpc.getInstallSnapshotMethod(), CallOptions.DEFAULT, new Noting());
     }
 
     private static InstallSnapshotRequestProto chunk(int index) {
