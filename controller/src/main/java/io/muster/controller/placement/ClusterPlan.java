@@ -160,14 +160,22 @@ public final class ClusterPlan {
         }
     }
 
-    /** Leaves a partition alone from now on. Returns false if it was left alone already. */
-    public boolean freeze(PartitionState state) {
+    /** Leaves a partition alone from now on. */
+    public void freeze(PartitionState state) {
         Place place = placeOf(state);
-        boolean isFree = place != null && place.isFree();
         if (place != null) {
             place.moves.table().freeze(place.partition);
         }
-        return isFree;
+    }
+
+    /** Leaves a partition to a later plan, so no other resource makes up for it. Returns false if it was left alone already. */
+    public boolean postpone(PartitionState state) {
+        Place place = placeOf(state);
+        if (place == null || !place.isFree()) {
+            return false;
+        }
+        place.moves.postpone(place.partition);
+        return true;
     }
 
     /**
@@ -254,12 +262,15 @@ public final class ClusterPlan {
             evenByLoad(loads);
             return;
         }
+        boolean areSharesFinal = true;
         for (List<ReplicaMoves> same : groups) {
             if (brokers.versions().rollout().isActive()) {
                 same.forEach(this::evenInRollout);
             } else {
-                even(same);
+                even(same, areSharesFinal);
             }
+            // The shares of lighter groups rest on where these replicas were when the plan began.
+            areSharesFinal &= same.stream().noneMatch(each -> each.hasMoved() || each.hasMovesToCome());
         }
     }
 
@@ -281,24 +292,27 @@ public final class ClusterPlan {
     }
 
     /** Of one weight. */
-    private void even(List<ReplicaMoves> same) {
+    private void even(List<ReplicaMoves> same, boolean areSharesFinal) {
         for (ReplicaMoves each : same) {
             each.spreadOverRacks();
-            each.even();
+            if (areSharesFinal) {
+                each.even();
+            }
         }
         LeaderOrder[] orders = new LeaderOrder[same.size()];
         for (int i = 0; i < orders.length; i++) {
             orders[i] = orderOf(same.get(i));
         }
         TotalEvenness totals = new TotalEvenness(brokers, same, orders);
-        if (same.size() > 1) {
+        boolean evensTotals = areSharesFinal && same.size() > 1;
+        if (evensTotals) {
             totals.evenReplicas(proposals::hasRoom);
         }
         for (int i = 0; i < orders.length && reordersLeft > 0; i++) {
             ReplicaTable table = same.get(i).table();
             orders[i].even(reordersLeft).forEach(p -> reorder(table, p));
         }
-        if (same.size() > 1) {
+        if (evensTotals) {
             totals.evenFirsts(this::reorder, reordersLeft);
         }
     }

@@ -95,7 +95,7 @@ public final class LeaderOrder {
         return inOrder.build();
     }
 
-    private boolean isEven() {
+    boolean isEven() {
         for (int b = 0; b < brokerCount; b++) {
             if (isOver(b) || isUnder(b)) {
                 return false;

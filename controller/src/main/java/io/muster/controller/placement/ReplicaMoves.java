@@ -28,6 +28,9 @@ final class ReplicaMoves {
     private final @Nullable ClusterLoads loads;
     private int @Nullable [][] byBroker;
     private long looks;
+    private boolean hasMoved;
+    private boolean hasWaitingMove;
+    private boolean hasPostponed;
 
     /** Takes each move that was chosen. */
     interface MoveSink {
@@ -63,12 +66,32 @@ final class ReplicaMoves {
 
     /** Moves until every broker is inside its band, nothing more can move, or the sink is full. */
     void even() {
-        if (!isAny(b -> table.replicas(b) < fairShares.floor(b) || table.replicas(b) > fairShares.ceil(b))) {
+        if (isEven()) {
             return;
         }
         run(this::isOver, this::isUnder, true);
         run(this::isOver, this::hasRoom, true);
         run(this::canGive, this::isUnder, !isSurplusOnTheWay());
+    }
+
+    private boolean isEven() {
+        return !isAny(b -> table.replicas(b) < fairShares.floor(b) || table.replicas(b) > fairShares.ceil(b));
+    }
+
+    /** Leaves a partition to a later plan. */
+    void postpone(int p) {
+        table.freeze(p);
+        hasPostponed = true;
+    }
+
+    /** True if this plan has chosen a move, whether it has started or not. */
+    boolean hasMoved() {
+        return hasMoved;
+    }
+
+    /** True if a later plan must still choose moves, so that the table does not show where the replicas will be. */
+    boolean hasMovesToCome() {
+        return hasWaitingMove || ((hasPostponed || !sink.hasRoom()) && !isEven());
     }
 
     /** As {@link #even}, within the {@link RolloutShares}. Outgoing brokers give first, because their replicas move anyway. */
@@ -289,6 +312,8 @@ final class ReplicaMoves {
         boolean hasStarted = sink.move(table, p, from, to);
         table.move(p, from, to, hasStarted);
         table.freeze(p);
+        hasMoved = true;
+        hasWaitingMove |= !hasStarted;
         return hasStarted;
     }
 

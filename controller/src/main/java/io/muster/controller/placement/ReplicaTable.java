@@ -123,6 +123,11 @@ public final class ReplicaTable {
         frozen.set(partition);
     }
 
+    /** True if a partition was moving or changing hands when it was entered. */
+    boolean hasMoving() {
+        return !moving.isEmpty();
+    }
+
     /** The brokers, -1 for none, of all partitions that are on the way. */
     IntStream movingReplicas() {
         return moving.stream().flatMap(p -> Arrays.stream(assigned, p * width, (p + 1) * width));

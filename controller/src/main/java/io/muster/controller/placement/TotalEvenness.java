@@ -1,14 +1,17 @@
 package io.muster.controller.placement;
 
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.ObjIntConsumer;
+import java.util.stream.IntStream;
 
 /**
  * Evens out the sums over all resources of one weight. A cluster of many small resources needs it: each resource can be inside its own bands
- * while one broker has the larger half of all of them. Only steps that keep every resource inside its bands are taken.
+ * while one broker has the larger half of all of them. Only steps that keep every resource inside its bands are taken. It waits
+ * while a resource has steps of its own to come: they change the sums, so a singleton that made up for them would have to move again.
  */
 final class TotalEvenness {
     private final BrokerIndex brokers;
@@ -30,6 +33,9 @@ final class TotalEvenness {
     }
 
     void evenReplicas(BooleanSupplier hasRoom) {
+        if (resources.stream().anyMatch(ReplicaMoves::hasMovesToCome)) {
+            return;
+        }
         double[] share = new double[brokers.size()];
         int[] held = new int[share.length];
         for (ReplicaMoves each : resources) {
@@ -51,6 +57,9 @@ final class TotalEvenness {
     }
 
     void evenFirsts(ObjIntConsumer<ReplicaTable> changed, int limit) {
+        if (IntStream.range(0, orders.length).anyMatch(this::hasReordersToCome)) {
+            return;
+        }
         double[] share = new double[brokers.size()];
         int[] held = new int[share.length];
         for (int r = 0; r < orders.length; r++) {
@@ -75,15 +84,38 @@ final class TotalEvenness {
         });
     }
 
-    /** One pass over the resources for each pair of brokers. What a step makes possible behind it is left to the next plan. */
+    /** A partition on the move keeps its order until it has arrived. */
+    private boolean hasReordersToCome(int resource) {
+        ReplicaMoves moves = resources.get(resource);
+        return moves.hasMovesToCome()
+                || ((moves.hasMoved() || moves.table().hasMoving()) && !orders[resource].isEven());
+    }
+
+    /** Steps from above the ceiling to below the floor come first, so that nothing goes there by way of a third broker. */
     private void run(double[] share, int[] held, boolean liveOnly, BooleanSupplier hasRoom, Exchange exchange) {
+        int[] floor = Arrays.stream(share).mapToInt(FairShares::floorOf).toArray();
+        int[] ceil = Arrays.stream(share).mapToInt(FairShares::ceilOf).toArray();
+        run(held, ceil, floor, liveOnly, hasRoom, exchange);
+        run(held, ceil, ceil, liveOnly, hasRoom, exchange);
+        run(held, floor, floor, liveOnly, hasRoom, exchange);
+    }
+
+    /** One pass over the resources for each pair of brokers. What a step makes possible behind it is left to the next plan. */
+    private void run(
+            int[] held,
+            int[] givesAbove,
+            int[] takesBelow,
+            boolean liveOnly,
+            BooleanSupplier hasRoom,
+            Exchange exchange) {
         for (int from = 0; from < held.length; from++) {
-            for (int to = 0; to < held.length && held[from] > FairShares.floorOf(share[from]); to++) {
+            for (int to = 0; to < held.length && held[from] > givesAbove[from]; to++) {
                 boolean isPair = to != from && (!liveOnly || (brokers.isLive(from) && brokers.isLive(to)));
                 int resource = 0;
                 while (isPair
                         && resource < resources.size()
-                        && improves(share, held, from, to)
+                        && held[from] > givesAbove[from]
+                        && held[to] < takesBelow[to]
                         && hasRoom.getAsBoolean()) {
                     if (exchange.tryMove(resource, from, to)) {
                         held[from]--;
@@ -94,11 +126,5 @@ final class TotalEvenness {
                 }
             }
         }
-    }
-
-    /** True for a step from above the ceiling to below it, or from above the floor to below it. */
-    private static boolean improves(double[] share, int[] held, int from, int to) {
-        return (held[from] > FairShares.ceilOf(share[from]) && held[to] < FairShares.ceilOf(share[to]))
-                || (held[from] > FairShares.floorOf(share[from]) && held[to] < FairShares.floorOf(share[to]));
     }
 }

@@ -53,16 +53,12 @@ final class Applications {
                 new FencedConsumer(),
                 new LockedStore(),
                 new SlotReader(),
-                new DailyJob()));
+                new DailyJob(),
+                new RolePoller()));
         if (Api.HAS_CHECKPOINTS) {
             rows.addAll(List.of(new CheckpointedConsumer(), new HourlyJob()));
         }
-        // While a join's other moves wait, balancing evens out the totals with singletons, and may move one away and
-        // back.
-        if (event != Event.JOIN) {
-            rows.add(new RolePoller());
-        }
-        if (event != Event.JOIN && Api.HAS_SINGLETONS) {
+        if (Api.HAS_SINGLETONS) {
             rows.add(new CalendarJob());
         }
         if (event == Event.JOIN) { // in a drain or a stop, its calls time out: see docs/hand-overs.md

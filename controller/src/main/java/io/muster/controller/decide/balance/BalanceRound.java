@@ -33,6 +33,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.PrimitiveIterator;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -277,21 +278,18 @@ final class BalanceRound implements ClusterPlan.Proposals {
         }
         freeze(needs.immovable().keySet().stream().mapToInt(slot -> slot));
         // Partitions that can be handed over now are preferred.
-        hasLeftBusy =
-                !movesBusy && freeze(brokers.recentFailures().busy().stream().mapToInt(slot -> slot));
+        for (int slot : movesBusy ? Set.<Integer>of() : brokers.recentFailures().busy()) {
+            hasLeftBusy |= image.isUsed(slot) && plan().postpone(transitions.now(slot));
+        }
         plan().conform();
         if (!needs.isBalancePaused()) {
             plan().even();
         }
     }
 
-    /** Keeps these slots out of the plan. Returns true if one of them could have moved. */
-    private boolean freeze(IntStream slots) {
-        boolean wasFree = false;
-        for (int slot : slots.filter(image::isUsed).toArray()) {
-            wasFree |= plan().freeze(transitions.now(slot));
-        }
-        return wasFree;
+    /** Keeps these slots out of the plan. */
+    private void freeze(IntStream slots) {
+        slots.filter(image::isUsed).forEach(slot -> plan().freeze(transitions.now(slot)));
     }
 
     private ClusterPlan plan() {
