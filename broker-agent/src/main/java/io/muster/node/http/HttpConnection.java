@@ -4,6 +4,8 @@ import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
+import io.grpc.netty.shaded.io.netty.channel.ChannelPipeline;
 import io.grpc.netty.shaded.io.netty.channel.SimpleChannelInboundHandler;
 import io.grpc.netty.shaded.io.netty.channel.socket.SocketChannel;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultHttpContent;
@@ -15,10 +17,12 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpMethod;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpObject;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpRequest;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponseStatus;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpServerCodec;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpUtil;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.TooLongHttpLineException;
+import io.grpc.netty.shaded.io.netty.util.ReferenceCountUtil;
 import io.grpc.netty.shaded.io.netty.util.concurrent.ScheduledFuture;
 import io.muster.logging.SafeLogger;
 import io.muster.net.DirectMemory;
@@ -86,6 +90,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
             return;
         }
         requestReceived = true;
+        discardFurtherInput(context.pipeline());
         isHead = request.method().equals(HttpMethod.HEAD);
         acceptsChunks = !request.protocolVersion().equals(HttpVersion.HTTP_1_0);
         connections.requestReceived(context.channel());
@@ -136,6 +141,16 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         respond(
                 context,
                 new HttpReply(404, "not found; try /metrics, /routes, /livez, /readyz, /rolloutz or /can-stop\n"));
+    }
+
+    /** The codec queues an entry for each request that it decodes, without a limit. Reading continues, to notice the client's close. */
+    private static void discardFurtherInput(ChannelPipeline pipeline) {
+        pipeline.addBefore(pipeline.context(HttpServerCodec.class).name(), null, new ChannelInboundHandlerAdapter() {
+            @Override
+            public void channelRead(ChannelHandlerContext context, Object bytes) {
+                ReferenceCountUtil.release(bytes);
+            }
+        });
     }
 
     private void serveRoutes(ChannelHandlerContext context, String query, boolean asStream) {

@@ -3,6 +3,10 @@ package io.muster.node.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpRequest;
 import io.muster.client.follow.RouteBoard;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -15,7 +19,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -92,6 +99,41 @@ class StrangersTest {
         for (int i = 0; i < SLOW; i++) {
             stranger(saying);
         }
+    }
+
+    @Test
+    void pipelinedRequestsAreNotDecodedWhileTheFirstIsAnswered() throws Exception {
+        CompletableFuture<Channel> answering = new CompletableFuture<>();
+        AtomicInteger decoded = new AtomicInteger();
+        Site endless = (request, channel) -> {
+            String handler = channel.pipeline().lastContext().name();
+            channel.pipeline().addBefore(handler, null, new ChannelInboundHandlerAdapter() {
+                @Override
+                public void channelRead(ChannelHandlerContext context, Object part) {
+                    decoded.addAndGet(part instanceof HttpRequest ? 1 : 0);
+                    context.fireChannelRead(part);
+                }
+            });
+            answering.complete(channel);
+            return Optional.of(new CompletableFuture<>());
+        };
+        endpoint.close();
+        endpoint = HttpEndpoint.open(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                page,
+                Map.of(),
+                new RouteBoard(),
+                endless,
+                Optional.empty());
+        String request = "GET / HTTP/1.1\r\nHost: x\r\n\r\n";
+        Socket stranger = stranger(request);
+        Channel channel = answering.get(1, TimeUnit.MINUTES);
+
+        stranger.getOutputStream().write(request.repeat(1_000).getBytes(StandardCharsets.UTF_8));
+        stranger.shutdownOutput();
+
+        assertThat(channel.closeFuture().await(1, TimeUnit.MINUTES)).isTrue();
+        assertThat(decoded).hasValue(0);
     }
 
     @Test

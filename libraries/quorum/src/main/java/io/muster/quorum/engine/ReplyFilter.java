@@ -31,8 +31,10 @@ final class ReplyFilter implements ClientInterceptor {
     /** muster-embedded relocates a string only if it begins with the package, so this must not become part of a longer constant. */
     private static final String RATIS_PACKAGE = "org.apache.ratis.";
 
+    /** The Guava inside Ratis allocates collections of the size that the sender states, which {@code maxarray} does not limit. */
     private static final ObjectInputFilter RATIS = ObjectInputFilter.Config.createFilter(
-            "maxarray=65536;maxdepth=32;%s**;java.base/*;!*".formatted(RATIS_PACKAGE));
+            "maxarray=65536;maxdepth=32;!%1$sthirdparty.com.google.common.**;%1$s**;java.base/*;!*"
+                    .formatted(RATIS_PACKAGE));
 
     private static final Metadata.Key<String> EXCEPTION_TYPE =
             Metadata.Key.of("exception-type", Metadata.ASCII_STRING_MARSHALLER);

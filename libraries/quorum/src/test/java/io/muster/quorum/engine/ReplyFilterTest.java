@@ -13,6 +13,7 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.protocol.exceptions.NotLeaderException;
+import org.apache.ratis.thirdparty.com.google.common.collect.ImmutableList;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.Server;
@@ -37,6 +38,14 @@ class ReplyFilterTest {
 
         assertThat(readByRatis(new NotLeaderException(null, null, List.of()))).isInstanceOf(NotLeaderException.class);
         assertThat(readByRatis(new Gadget())).isNotInstanceOf(Gadget.class);
+    }
+
+    @Test
+    void ratisReadsNoCollectionOfItsGuava() throws Exception {
+        RatisProcess.interceptChannels();
+
+        assertThat(readByRatis(new NotLeaderException(null, null, ImmutableList.of())))
+                .isNotInstanceOf(NotLeaderException.class);
     }
 
     @Test
