@@ -139,6 +139,10 @@ final class MusterScheduler
                             .count()
                     > 0) {
                 tasks.put(method, own);
+            } else if (!own.tasks().isEmpty() && hasTasks(bean)) {
+                throw method.unsupported(
+                        "a subclass of ScheduledAnnotationBeanPostProcessor has replaced its task, and could run it on every node."
+                                + " Let createRunnable keep the tasks whose qualifier starts with \"muster\"");
             }
         }
         if (!unread.isEmpty()) {
@@ -146,6 +150,12 @@ final class MusterScheduler
                     "Muster cannot schedule " + unread.get(0)
                             + ": no bean definition shows this method. Declare the bean with its class, not with an interface or a supertype.");
         }
+    }
+
+    private boolean hasTasks(Object bean) {
+        return processors().stream()
+                .map(name -> beans().getBean(name, ScheduledAnnotationBeanPostProcessor.class))
+                .anyMatch(processor -> processor.requiresDestruction(bean));
     }
 
     private static void takeAll(List<Task> ours, ScheduledTaskRegistrar registrar) {

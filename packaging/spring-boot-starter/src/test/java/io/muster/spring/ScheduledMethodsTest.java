@@ -14,6 +14,7 @@ import io.muster.rpc.v1.ListBrokersRequest;
 import io.muster.rpc.v1.ListResourcesRequest;
 import io.muster.rpc.v1.ResourceInfo;
 import java.io.IOException;
+import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,6 +38,7 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.support.BeanDefinitionBuilder;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.task.TaskSchedulingAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -48,9 +50,11 @@ import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.scheduling.annotation.SchedulingConfigurer;
 import org.springframework.scheduling.config.FixedDelayTask;
 import org.springframework.scheduling.config.IntervalTask;
+import org.springframework.scheduling.config.TaskManagementConfigUtils;
 
 @Timeout(120)
 class ScheduledMethodsTest {
@@ -441,6 +445,29 @@ class ScheduledMethodsTest {
         applications(bean)
                 .withPropertyValues("muster.enabled=false")
                 .run(application -> assertThat(application).getFailure().hasStackTraceContaining(reason));
+        assertThat(runs.threads).isEmpty();
+    }
+
+    static class WrappingProcessor extends ScheduledAnnotationBeanPostProcessor {
+        @Override
+        protected Runnable createRunnable(Object target, Method method, @Nullable String qualifier) {
+            return super.createRunnable(target, method, qualifier)::run;
+        }
+    }
+
+    @Test
+    void aProcessorThatHidesTheSchedulerOfATaskFailsTheStart() {
+        applications(Often.class)
+                .withPropertyValues("muster.enabled=false")
+                .withBean(BeanFactoryPostProcessor.class, () -> beans -> {
+                    BeanDefinitionRegistry registry = (BeanDefinitionRegistry) beans;
+                    String name = TaskManagementConfigUtils.SCHEDULED_ANNOTATION_PROCESSOR_BEAN_NAME;
+                    registry.removeBeanDefinition(name);
+                    registry.registerBeanDefinition(name, new RootBeanDefinition(WrappingProcessor.class));
+                })
+                .run(application -> assertThat(application)
+                        .getFailure()
+                        .hasStackTraceContaining("the method run of the bean 'jobs': a subclass of"));
         assertThat(runs.threads).isEmpty();
     }
 
