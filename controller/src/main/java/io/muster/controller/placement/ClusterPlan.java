@@ -270,7 +270,7 @@ public final class ClusterPlan {
                 even(same, areSharesFinal);
             }
             // The shares of lighter groups rest on where these replicas were when the plan began.
-            areSharesFinal &= same.stream().noneMatch(each -> each.hasMoved() || each.hasMovesToCome());
+            areSharesFinal &= same.stream().noneMatch(ReplicaMoves::isChanging);
         }
     }
 
@@ -291,11 +291,11 @@ public final class ClusterPlan {
         return new LeaderOrder(group.table(), group.fairShares());
     }
 
-    /** Of one weight. */
+    /** Of one weight. Singletons and the totals wait for the final shares, because a singleton restarts with each move. */
     private void even(List<ReplicaMoves> same, boolean areSharesFinal) {
         for (ReplicaMoves each : same) {
             each.spreadOverRacks();
-            if (areSharesFinal) {
+            if (areSharesFinal || each.table().resource().partitions() > 1) {
                 each.even();
             }
         }

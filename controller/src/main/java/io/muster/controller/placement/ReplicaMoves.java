@@ -29,7 +29,7 @@ final class ReplicaMoves {
     private int @Nullable [][] byBroker;
     private long looks;
     private boolean hasMoved;
-    private boolean hasWaitingMove;
+    /** A postponed partition has a replica that its broker could give. */
     private boolean hasPostponed;
 
     /** Takes each move that was chosen. */
@@ -81,17 +81,13 @@ final class ReplicaMoves {
     /** Leaves a partition to a later plan. */
     void postpone(int p) {
         table.freeze(p);
-        hasPostponed = true;
+        hasPostponed |=
+                IntStream.range(0, table.width()).map(i -> table.at(p, i)).anyMatch(b -> b >= 0 && canGive(b));
     }
 
-    /** True if this plan has chosen a move, whether it has started or not. */
-    boolean hasMoved() {
-        return hasMoved;
-    }
-
-    /** True if a later plan must still choose moves, so that the table does not show where the replicas will be. */
-    boolean hasMovesToCome() {
-        return hasWaitingMove || ((hasPostponed || !sink.hasRoom()) && !isEven());
+    /** True if this plan has chosen a move, or has left one to a later plan. Moves of earlier plans do not count, so a stalled one delays nothing. */
+    boolean isChanging() {
+        return hasMoved || ((hasPostponed || !sink.hasRoom()) && !isEven());
     }
 
     /** As {@link #even}, within the {@link RolloutShares}. Outgoing brokers give first, because their replicas move anyway. */
@@ -313,7 +309,6 @@ final class ReplicaMoves {
         table.move(p, from, to, hasStarted);
         table.freeze(p);
         hasMoved = true;
-        hasWaitingMove |= !hasStarted;
         return hasStarted;
     }
 

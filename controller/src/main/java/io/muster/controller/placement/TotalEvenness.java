@@ -33,7 +33,7 @@ final class TotalEvenness {
     }
 
     void evenReplicas(BooleanSupplier hasRoom) {
-        if (resources.stream().anyMatch(ReplicaMoves::hasMovesToCome)) {
+        if (resources.stream().anyMatch(ReplicaMoves::isChanging)) {
             return;
         }
         double[] share = new double[brokers.size()];
@@ -87,8 +87,7 @@ final class TotalEvenness {
     /** A partition on the move keeps its order until it has arrived. */
     private boolean hasReordersToCome(int resource) {
         ReplicaMoves moves = resources.get(resource);
-        return moves.hasMovesToCome()
-                || ((moves.hasMoved() || moves.table().hasMoving()) && !orders[resource].isEven());
+        return moves.isChanging() || (moves.table().hasMoving() && !orders[resource].isEven());
     }
 
     /** Steps from above the ceiling to below the floor come first, so that nothing goes there by way of a third broker. */

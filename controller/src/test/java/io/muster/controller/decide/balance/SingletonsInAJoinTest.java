@@ -8,6 +8,7 @@ import io.muster.controller.placement.CopyReports;
 import io.muster.controller.placement.Evidence;
 import io.muster.controller.placement.Owners;
 import io.muster.controller.placement.RecentFailures;
+import io.muster.controller.placement.ReplicaId;
 import io.muster.metadata.image.PartitionState;
 import io.muster.rpc.v1.CreateResourceRequest;
 import java.util.ArrayList;
@@ -17,8 +18,10 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -64,6 +67,47 @@ class SingletonsInAJoinTest {
         }
     }
 
+    @Test
+    void idleSingletonsMoveRatherThanBusyOnes() {
+        Decider decider = Decider.cluster(3);
+        create(decider, "work", 12, 1, 100);
+        IntStream.range(0, 3).forEach(i -> create(decider, "busy-" + i, 1, 1, 100));
+        IntStream.range(0, 9).forEach(i -> create(decider, "idle-" + i, 1, 1, 100));
+        decider.settle();
+        decider.reports(
+                busyButWilling(decider, state -> !state.resource().name().startsWith("idle")), CopyReports.ASSUMED);
+
+        decider.join(Decider.record(4));
+        decider.settle();
+
+        assertThat(decider.image().partitionsOn(4).filter(SingletonsInAJoinTest::isSingleton))
+                .hasSize(3)
+                .allMatch(state -> state.resource().name().startsWith("idle"));
+    }
+
+    @Test
+    void aLighterResourceDoesNotWaitForHeavyCopiesThatHang() {
+        Decider decider = Decider.cluster(3);
+        create(decider, "heavy", 60, 1, 200);
+        create(decider, "light", 60, 1, 100);
+        decider.settle();
+        decider.limits(20, 2);
+        decider.join(Decider.record(4));
+        decider.join(Decider.record(5));
+
+        boolean hasChanged = true;
+        while (hasChanged) {
+            hasChanged = decider.balance() > 0;
+            hasChanged |= decider.agentsWork(decider.partitions().stream()
+                    .filter(state -> state.resource().name().equals("heavy") && state.leader() == 1)
+                    .flatMap(state -> Stream.of(new ReplicaId(state.slot(), 4), new ReplicaId(state.slot(), 5)))
+                    .collect(Collectors.toSet()));
+        }
+
+        assertThat(decider.image().partitionsOn(5))
+                .anyMatch(state -> state.resource().name().equals("light"));
+    }
+
     /**
      * @param leaders the successive ones of each singleton
      * @param replicas of the brokers, in the end
@@ -82,7 +126,7 @@ class SingletonsInAJoinTest {
         }
         decider.settle();
         if (others == Others.BUSY) {
-            decider.reports(busyButWilling(decider), CopyReports.ASSUMED);
+            decider.reports(busyButWilling(decider, state -> !isSingleton(state)), CopyReports.ASSUMED);
         } else if (others == Others.SLOW_TO_MOVE) {
             decider.limits(1 + random.nextInt(8), 1 + random.nextInt(3));
         }
@@ -99,10 +143,10 @@ class SingletonsInAJoinTest {
                 IntStream.rangeClosed(1, brokers + 1).map(decider::replicas).summaryStatistics());
     }
 
-    /** All but the singletons have long actions, and their owners agree to a hand-over. */
-    private static Evidence busyButWilling(Decider decider) {
+    /** These partitions have long actions, and their owners agree to a hand-over. */
+    private static Evidence busyButWilling(Decider decider, Predicate<PartitionState> isBusy) {
         Set<Integer> busy = decider.partitions().stream()
-                .filter(state -> !isSingleton(state))
+                .filter(isBusy)
                 .map(PartitionState::slot)
                 .collect(Collectors.toSet());
         return new Evidence() {
