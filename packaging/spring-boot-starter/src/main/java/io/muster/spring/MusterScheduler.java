@@ -3,6 +3,7 @@ package io.muster.spring;
 import io.muster.Muster;
 import io.muster.logging.SafeLogger;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -130,7 +131,11 @@ final class MusterScheduler
 
     /** @param unread the names of Spring's tasks */
     private void readTasks(List<String> unread) {
-        for (ScheduledMethod method : methods) {
+        // Beans that inherit a method have tasks of the same name, which a mock among them must not take.
+        List<ScheduledMethod> mocksLast = methods.stream()
+                .sorted(Comparator.comparing(method -> !hasTasks(beans().getBean(method.bean()))))
+                .toList();
+        for (ScheduledMethod method : mocksLast) {
             Object bean = beans().getBean(method.bean());
             MethodTasks own = new MethodTasks(method.of(bean, environment), bean, new EmbeddedValueResolver(beans()));
             // Spring does not schedule a bean that a test has replaced with a mock.
@@ -141,8 +146,8 @@ final class MusterScheduler
                 tasks.put(method, own);
             } else if (!own.tasks().isEmpty() && hasTasks(bean)) {
                 throw method.unsupported(
-                        "a subclass of ScheduledAnnotationBeanPostProcessor has replaced its task, and could run it on every node."
-                                + " Let createRunnable keep the tasks whose qualifier starts with \"muster\"");
+                        "a subclass of ScheduledAnnotationBeanPostProcessor has replaced or removed its task, and could run it on every node."
+                                + " Let it keep the tasks whose qualifier starts with \"muster\"");
             }
         }
         if (!unread.isEmpty()) {

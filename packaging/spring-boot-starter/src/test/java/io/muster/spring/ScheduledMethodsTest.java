@@ -320,6 +320,18 @@ class ScheduledMethodsTest {
     }
 
     @Test
+    void aMockDoesNotTakeTheTaskOfAnotherBeanWithItsMethod() {
+        Runs ofMock = new Runs();
+        applications(Often.class)
+                .withBean("real", Often.class)
+                .withBean(
+                        BeanFactoryPostProcessor.class,
+                        () -> beans -> beans.registerSingleton("jobs", new Often(ofMock)))
+                .run(application -> runs.await("often"));
+        assertThat(ofMock.threads).isEmpty();
+    }
+
+    @Test
     void anApplicationWithoutSuchAMethodIsNoMember() {
         applications().run(application -> {
             runs.await("local");
