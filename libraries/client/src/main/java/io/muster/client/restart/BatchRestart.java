@@ -352,7 +352,7 @@ final class BatchRestart {
             }
             if (beganNs - reportNs >= 0) {
                 reportNs = beganNs + PAUSE_MS * 1_000_000;
-                listener.onProgress(RestartStep.TAKE_BACK, ids, away + " leaderships are still on other brokers");
+                listener.onProgress(RestartStep.TAKE_BACK, ids, "leaderships still on other brokers: " + away);
             }
             pause(beganNs, RETURN_PAUSE_MS);
         }
