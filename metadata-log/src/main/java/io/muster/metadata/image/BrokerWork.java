@@ -69,8 +69,8 @@ public final class BrokerWork {
     }
 
     /**
-     * The offset after the last batch that took a durable replica from the broker or changed its state. A report that the broker made
-     * from an older image may be about a copy that it has dropped since, or that has missed writes. Not stored: 0 in a loaded snapshot.
+     * The offset after the last batch that took a durable replica from the broker or from the ready set, or changed the broker's state. A
+     * report from an older image may be about a copy that it has dropped since, or that has missed writes. Not stored: 0 in a loaded snapshot.
      */
     public long reportsValidFrom() {
         return reportsValidFrom;

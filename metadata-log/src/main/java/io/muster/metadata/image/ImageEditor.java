@@ -498,9 +498,12 @@ final class ImageEditor {
             }
             checkPartition(state);
             partitions.replace(old, state);
-            if (old.sharedReplicas() != state.sharedReplicas() && old.resource().isDurable()) {
+            if (old.resource().isDurable()) {
                 for (int id : old.sharedReplicas()) {
-                    if (!state.hasReplica(id)) {
+                    if (!state.hasReplica(id)
+                            || (old.isReady(id)
+                                    && !state.isReady(id)
+                                    && !old.resource().isReplicated())) {
                         partitions.outdateReports(id, offset);
                     }
                 }

@@ -7,6 +7,7 @@ import io.muster.log.v1.BrokerState;
 import io.muster.log.v1.Excerpt;
 import io.muster.log.v1.Record;
 import io.muster.log.v1.RevocationRecord;
+import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.excerpt.ExcerptTracker;
 import io.muster.metadata.image.excerpt.ExcerptWriter;
 import io.muster.metadata.image.resource.Resource;
@@ -18,6 +19,7 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A broker's excerpt agrees with the whole image at its offset, whatever it missed in between. */
@@ -119,6 +121,46 @@ class ExcerptTest {
             follower.read();
             follower.check();
         }
+    }
+
+    /** Broker 2 follows a partition whose replica it is preparing. */
+    private Follower preparing(StateKind kind) {
+        Record.Builder orders = cluster.resource("orders", new int[] {1, 2}).toBuilder();
+        orders.getResourceBuilder().setStateKind(kind);
+        apply(orders.build());
+        apply(cluster.change(0, edit -> edit.ready(2, false)));
+        Follower follower = new Follower(2);
+        follower.read();
+        return follower;
+    }
+
+    @Test
+    void isWholeIfItWouldHideThatADurableReplicaHasLeftTheReadySet() {
+        Follower follower = preparing(StateKind.STATE_DURABLE);
+        apply(cluster.change(0, edit -> edit.ready(2, true)));
+        apply(cluster.change(0, edit -> edit.ready(2, false)));
+
+        assertThat(follower.reader.next().getWhole()).isTrue();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"STATE_DURABLE", "STATE_NONE"})
+    void isWholeIfItWouldHideThatADurableReplicaWasRemoved(StateKind kind) {
+        Follower follower = preparing(kind);
+        apply(cluster.change(0, edit -> edit.replicas(1, 3)));
+        apply(cluster.change(0, edit -> edit.replicas(1, 2)));
+
+        assertThat(follower.reader.next().getWhole()).isEqualTo(kind == StateKind.STATE_DURABLE);
+    }
+
+    @Test
+    void staysPartialForABrokerThatSeesEachStep() {
+        Follower follower = preparing(StateKind.STATE_DURABLE);
+        apply(cluster.change(0, edit -> edit.ready(2, true)));
+        follower.read();
+        apply(cluster.change(0, edit -> edit.ready(2, false)));
+
+        assertThat(follower.reader.next().getWhole()).isFalse();
     }
 
     @Test

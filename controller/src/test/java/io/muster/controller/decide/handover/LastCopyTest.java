@@ -188,6 +188,18 @@ class LastCopyTest {
     }
 
     @Test
+    void aRepeatedReportIsIgnoredIfItsReplicaHasLeftTheReadySetSince() {
+        DurableCluster c = placedOn(1, 2);
+        long whileReady = c.decider.image().nextOffset();
+        c.decider.run(new ReportReady(
+                2, c.decider.epoch(2), List.of(), List.of(c.refs(0).build())));
+
+        assertThat(c.ready(2, c.refs(0).setAppliedOffset(whileReady))).isFalse();
+        assertThat(c.ready(2, c.refs(0).setAppliedOffset(c.decider.image().nextOffset())))
+                .isTrue();
+    }
+
+    @Test
     void aReplicaWithNothingToCopyFromDoesNotBecomeReady() {
         DurableCluster c = placedOn(1, 2);
         c.kill(2, 1);

@@ -59,6 +59,7 @@ public final class ExcerptTracker {
 
     private void markDirty(ImageDelta delta, MetadataImage after) {
         for (ImageDelta.PartitionChange change : delta.partitions()) {
+            resetIfHidden(change.before(), change.after());
             markDirty(change.before(), change.after());
             markDirty(change.after(), change.before());
         }
@@ -74,6 +75,27 @@ public final class ExcerptTracker {
                 }
                 delta.altered().forEach(resource -> reader.changes.alteredResources.add(resource.id()));
                 delta.removed().forEach(resource -> reader.changes.removedResources.add(resource.id()));
+            }
+        }
+    }
+
+    /**
+     * A durable replica that is added again, or leaves the ready set, needs another {@code prepare}. If its broker has not read the previous
+     * change, the latest state may look like the one that it knows. It then gets a full excerpt, after which it repeats such calls.
+     */
+    private void resetIfHidden(@Nullable PartitionState before, @Nullable PartitionState after) {
+        if (before == null
+                || after == null
+                || !after.resource().isDurable()
+                || after.resource().isReplicated()) {
+            return;
+        }
+        for (int i = 0; i < after.replicaCount(); i++) {
+            int broker = after.replica(i);
+            if (!after.isReady(broker) && (before.isReady(broker) || !before.hasReplica(broker))) {
+                readers.getOrDefault(broker, List.of()).stream()
+                        .filter(reader -> reader.changes.slots.contains(after.slot()))
+                        .forEach(Reader::reset);
             }
         }
     }
