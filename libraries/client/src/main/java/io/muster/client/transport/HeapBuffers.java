@@ -39,7 +39,7 @@ public final class HeapBuffers {
     }
 
     /** Heap buffers are not pooled. All event loops share one arena of direct memory, which grows in chunks of 256 KiB. */
-    private static final class Allocator extends PooledByteBufAllocator {
+    static final class Allocator extends PooledByteBufAllocator {
         private static final int PAGE_BYTES = 8192;
         private static final int CHUNK_ORDER = 5;
 
@@ -50,7 +50,7 @@ public final class HeapBuffers {
         @Override
         protected ByteBuf newDirectBuffer(int initialCapacity, int maxCapacity) {
             try {
-                return super.newDirectBuffer(initialCapacity, maxCapacity);
+                return super.newDirectBuffer(DirectMemory.pooledSize(initialCapacity, maxCapacity), maxCapacity);
             } catch (OutOfMemoryError e) {
                 DirectMemory.logIfExhausted(e);
                 throw e;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.channel.embedded.EmbeddedChannel;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class HeapBuffersTest {
@@ -19,5 +20,20 @@ class HeapBuffersTest {
         assertThat(passed.readLong()).isEqualTo(42);
         assertThat(read.refCnt()).isZero();
         assertThat(HeapBuffers.ALLOCATOR.buffer().isDirect()).isFalse();
+    }
+
+    @Test
+    void burstsOfMessagesOfManySizesLeaveLittleDirectMemoryBehind() {
+        HeapBuffers.Allocator allocator = new HeapBuffers.Allocator();
+        Random random = new Random(1);
+
+        for (int burst = 0; burst < 200; burst++) {
+            random.ints(20, 4, 17)
+                    .mapToObj(bits -> allocator.directBuffer(1 + random.nextInt(1 << bits)))
+                    .toList()
+                    .forEach(ByteBuf::release);
+        }
+
+        assertThat(allocator.metric().usedDirectMemory()).isLessThanOrEqualTo(512 << 10);
     }
 }

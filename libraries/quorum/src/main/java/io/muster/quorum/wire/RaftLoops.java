@@ -105,7 +105,7 @@ public final class RaftLoops extends NioEventLoopGroup {
         @Override
         protected ByteBuf newDirectBuffer(int initialCapacity, int maxCapacity) {
             try {
-                return super.newDirectBuffer(initialCapacity, maxCapacity);
+                return super.newDirectBuffer(DirectMemory.pooledSize(initialCapacity, maxCapacity), maxCapacity);
             } catch (OutOfMemoryError e) {
                 DirectMemory.logIfExhausted(e);
                 throw e;
