@@ -70,7 +70,7 @@ public final class BrokerWork {
 
     /**
      * The offset after the last batch that took a durable replica from the broker or from the ready set, or changed the broker's state. A
-     * report from an older image may be about a copy that it has dropped since, or that has missed writes. Not stored: 0 in a loaded snapshot.
+     * report from an older image may be about a copy that it has dropped since, or that has missed writes. Not stored: a loaded snapshot has its own offset.
      */
     public long reportsValidFrom() {
         return reportsValidFrom;

@@ -33,7 +33,7 @@ public final class ImageLoader {
     /** @throws InvariantViolation if the piece contradicts what came before */
     public void add(SnapshotChunk chunk) {
         switch (chunk.getContentCase()) {
-            case BROKER -> editor.brokers.put(Broker.restored(chunk.getBroker()));
+            case BROKER -> broker(Broker.restored(chunk.getBroker()));
             case RESOURCE ->
                 owners.add(editor.addResource(
                         chunk.getResource(), chunk.getResource().getResourceId()));
@@ -53,6 +53,11 @@ public final class ImageLoader {
                 throw new InvariantViolation(
                         "the snapshot contains a chunk that this version does not know; upgrade this node before it reads it");
         }
+    }
+
+    private void broker(Broker broker) {
+        editor.brokers.put(broker);
+        editor.partitions.outdateReports(broker.id(), header.getNextOffset() - 1);
     }
 
     private void partitions(PartitionChangesRecord record) {

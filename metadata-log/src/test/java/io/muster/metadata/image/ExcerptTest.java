@@ -154,10 +154,11 @@ class ExcerptTest {
     }
 
     @Test
-    void staysPartialForABrokerThatSeesEachStep() {
+    void staysPartialIfItShowsTheBrokerThatItsReplicaHasLeftTheReadySet() {
         Follower follower = preparing(StateKind.STATE_DURABLE);
         apply(cluster.change(0, edit -> edit.ready(2, true)));
         follower.read();
+        apply(cluster.change(0, edit -> edit.replicas(2, 1)));
         apply(cluster.change(0, edit -> edit.ready(2, false)));
 
         assertThat(follower.reader.next().getWhole()).isFalse();

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.muster.controller.decide.Command;
 import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.FencingHold;
+import io.muster.controller.decide.PieceLimits;
 import io.muster.controller.decide.balance.Balance;
 import io.muster.controller.decide.membership.FenceBroker;
 import io.muster.controller.decide.operation.AdvanceOperations;
@@ -196,6 +197,21 @@ class LastCopyTest {
 
         assertThat(c.ready(2, c.refs(0).setAppliedOffset(whileReady))).isFalse();
         assertThat(c.ready(2, c.refs(0).setAppliedOffset(c.decider.image().nextOffset())))
+                .isTrue();
+    }
+
+    @Test
+    void aControllerThatHasLoadedASnapshotIgnoresReportsFromBeforeIt() {
+        DurableCluster c = placedOn(1, 2);
+        c.reassign(0, 1, 3);
+        long beforeRemoval = c.decider.image().nextOffset();
+        c.reassign(0, 1, 2);
+        c.reassign(0, 1, 3);
+
+        c.decider = Decider.from(c.decider.reloaded(), c.decider.wallMs(), PieceLimits.BYTES);
+
+        assertThat(c.ready(3, c.refs(0).setAppliedOffset(beforeRemoval))).isFalse();
+        assertThat(c.ready(3, c.refs(0).setAppliedOffset(c.decider.image().nextOffset())))
                 .isTrue();
     }
 

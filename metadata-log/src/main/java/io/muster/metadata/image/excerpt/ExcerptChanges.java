@@ -11,6 +11,9 @@ final class ExcerptChanges {
     final boolean whole;
 
     final RoaringBitmap slots = new RoaringBitmap();
+    /** The slots whose durable replica on this broker has become ready, or was removed. */
+    final RoaringBitmap readyOrRemoved = new RoaringBitmap();
+
     final Set<Integer> brokers = new LinkedHashSet<>();
     final Set<Long> alteredResources = new LinkedHashSet<>();
     final Set<Long> removedResources = new LinkedHashSet<>();

@@ -80,8 +80,8 @@ public final class ExcerptTracker {
     }
 
     /**
-     * A durable replica that is added again, or leaves the ready set, needs another {@code prepare}. If its broker has not read the previous
-     * change, the latest state may look like the one that it knows. It then gets a full excerpt, after which it repeats such calls.
+     * A durable replica that is added again, or leaves the ready set, needs another {@code prepare}. If its broker has not read that it was
+     * removed or became ready, the latest state looks like the one that it knows. It then gets a full excerpt, after which it repeats such calls.
      */
     private void resetIfHidden(@Nullable PartitionState before, @Nullable PartitionState after) {
         if (before == null
@@ -90,14 +90,22 @@ public final class ExcerptTracker {
                 || after.resource().isReplicated()) {
             return;
         }
-        for (int i = 0; i < after.replicaCount(); i++) {
-            int broker = after.replica(i);
-            if (!after.isReady(broker) && (before.isReady(broker) || !before.hasReplica(broker))) {
-                readers.getOrDefault(broker, List.of()).stream()
-                        .filter(reader -> reader.changes.slots.contains(after.slot()))
+        for (int broker : before.replicas()) {
+            if (!after.hasReplica(broker) || (after.isReady(broker) && !before.isReady(broker))) {
+                readersOf(broker).forEach(reader -> reader.changes.readyOrRemoved.add(after.slot()));
+            }
+        }
+        for (int broker : after.replicas()) {
+            if (!after.isReady(broker)) {
+                readersOf(broker).stream()
+                        .filter(reader -> reader.changes.readyOrRemoved.contains(after.slot()))
                         .forEach(Reader::reset);
             }
         }
+    }
+
+    private List<Reader> readersOf(int broker) {
+        return readers.getOrDefault(broker, List.of());
     }
 
     /** Marks a partition dirty for each broker whose view of it differs from {@code other}. */
@@ -117,10 +125,7 @@ public final class ExcerptTracker {
     }
 
     private void markDirty(int broker, int slot) {
-        List<Reader> same = readers.get(broker);
-        if (same != null) {
-            same.forEach(reader -> reader.changes.slots.add(slot));
-        }
+        readersOf(broker).forEach(reader -> reader.changes.slots.add(slot));
     }
 
     /** Opens a reader for {@code broker}.
