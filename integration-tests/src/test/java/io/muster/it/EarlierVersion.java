@@ -120,7 +120,8 @@ public enum EarlierVersion {
             replace(source.resolve("pom.xml"), "<arg>-Xplugin:ErrorProne.*</arg>", "<arg>-proc:none</arg>");
             replace(source.resolve("cli/pom.xml"), "<descriptor>src/assembly/archive.xml</descriptor>", "");
         }
-        Files.writeString(source.resolve(".mvn/jvm.config"), "-Xmx1g\n-XX:TieredStopAtLevel=1\n");
+        // No heap limit: it could be below an initial size in the inherited MAVEN_OPTS.
+        Files.writeString(source.resolve(".mvn/jvm.config"), "-XX:TieredStopAtLevel=1\n");
         List<String> maven = List.of(
                 "mvn",
                 "-B",
