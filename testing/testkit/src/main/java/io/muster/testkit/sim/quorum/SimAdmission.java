@@ -206,7 +206,7 @@ public final class SimAdmission {
     private StartingVoter self(SimMachine node) {
         Directory own = directory(node.id());
         VoterClaim claim = claim(node);
-        boolean isBlank = node.disk().state() == DiskState.BLANK && own.replaced == null;
+        boolean isBlank = node.disk().state() == DiskState.BLANK && replaced(node) == null;
         boolean moved = node.disk().state() == DiskState.OLD && !bugs.numbersStartsByTheClock();
         PeerLog.Log log = isBlank
                 ? PeerLog.Log.blank(Generation.FIRST)
@@ -215,13 +215,18 @@ public final class SimAdmission {
         // the removal. Only a replaced directory has one.
         var directory = new StartingVoter.Directory(
                 isBlank ? Stage.NEW : Stage.JOINED,
-                own.replaced == null ? -1 : 0,
+                replaced(node) == null ? -1 : 0,
                 own.logHolders,
                 moved,
                 true,
                 false,
                 "place");
         return new StartingVoter(claim, "", own.listed, isBlank ? own.listed : members.voters(), log, directory);
+    }
+
+    /** A foreign log takes the place of a replaced directory, as of any other. */
+    private @Nullable VoterClaim replaced(SimMachine node) {
+        return node.disk().state() == DiskState.FOREIGN ? null : directory(node.id()).replaced;
     }
 
     private Directory directory(int id) {
@@ -241,7 +246,7 @@ public final class SimAdmission {
         long start = bugs.numbersStartsByTheClock()
                 ? world.queue().nowNs()
                 : node.disk().starts();
-        VoterClaim replaced = directory(id).replaced;
+        VoterClaim replaced = replaced(node);
         if (replaced != null) {
             return new VoterClaim(
                     id,

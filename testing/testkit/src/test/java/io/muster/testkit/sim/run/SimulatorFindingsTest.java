@@ -18,6 +18,7 @@ import io.muster.log.v1.OwnershipMode;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
+import io.muster.quorum.admission.Verdict;
 import io.muster.rpc.v1.AlterResourceRequest;
 import io.muster.rpc.v1.ChangeOptions;
 import io.muster.rpc.v1.ChangeReply;
@@ -85,6 +86,33 @@ class SimulatorFindingsTest {
 
         assertThat(cluster.invariants().image().broker(4).orElseThrow().isFenced())
                 .isFalse();
+    }
+
+    /** Its records of the other voters are foreign too. With this cluster's log id, they would refuse a healthy voter. */
+    @Test
+    void aForeignLogInPlaceOfAReplacedDirectoryHasAForeignLogId() {
+        SimCluster cluster = ScenarioSimulationTest.form(1).cluster();
+        var admission = cluster.quorum().admission();
+        var damaged = cluster.node(2).machine();
+        var healthy = cluster.node(3).machine();
+        var earlier = admission.claim(damaged);
+        cluster.kill(2);
+        cluster.quorum().blankDisk(2);
+        cluster.start(2);
+        cluster.runFor(SETTLE_NS);
+        assertThat(admission.wasReplaced(earlier)).isTrue();
+        // Without a leader, the replaced directory waits instead of moving its files aside.
+        cluster.voterIds().forEach(cluster::kill);
+        cluster.quorum().blankDisk(2);
+        admission.remount(earlier);
+        damaged.disk().mountForeign();
+        cluster.start(2);
+        cluster.start(3);
+        cluster.start(1);
+
+        assertThat(admission.judge(healthy)).isInstanceOf(Verdict.Resume.class);
+        assertThat(admission.claim(damaged).logId())
+                .isNotEqualTo(admission.claim(healthy).logId());
     }
 
     /** The move cannot reach the new minimum without its old replica, and no replica is added during a move. */
