@@ -12,25 +12,27 @@ import io.muster.rpc.v1.Registration;
 import io.muster.rpc.v1.SessionUp;
 import org.junit.jupiter.api.Test;
 
-/** Two processes of one storage directory, over sessions. */
+/** Two processes of one node id, over sessions. */
 class CopiedDirectoryTest {
     private final Rig rig = new Rig().lead();
     private final Rig.Client original = rig.client(2);
 
     private Rig.Client copy(long startNumber) {
-        Rig.Client copy = rig.new Client(2);
-        Registration record = Rig.broker(2, "copy").toBuilder()
-                .setHost("elsewhere")
-                .setStartNumber(startNumber)
-                .build();
-        copy.session.onMessage(
+        Rig.Client copy =
+                register(Rig.broker(2, "copy").toBuilder().setHost("elsewhere").setStartNumber(startNumber));
+        rig.settle();
+        return copy;
+    }
+
+    private Rig.Client register(Registration.Builder record) {
+        Rig.Client client = rig.new Client(2);
+        client.session.onMessage(
                 SessionUp.newBuilder()
                         .setRegister(
                                 Register.newBuilder().setClusterId(Rig.CLUSTER).setBroker(record))
                         .build(),
                 rig.nowNs);
-        rig.settle();
-        return copy;
+        return client;
     }
 
     private int led() {
@@ -65,6 +67,26 @@ class CopiedDirectoryTest {
         assertThat(copy(1000).last().getRefused().getCode()).isEqualTo(RefusalCode.OVERLOADED);
         rig.pass(1000);
         assertThat(copy(1000).last().hasRegistered()).as("its lease is over").isTrue();
+    }
+
+    /** Start numbers do not order the processes of different directories, and neither process had a session when the other one asked. */
+    @Test
+    void ofTwoPendingRegistrationsTheSecondDoesNotReplaceTheFirst() {
+        original.session.onClosed(SessionEnd.BY_PEER, rig.nowNs);
+        rig.addresses.refuse(2);
+        rig.pass(20);
+        Registration.Builder other = Rig.broker(2, "second").toBuilder().setDirectoryId("second-disk");
+        Rig.Client first = register(Rig.broker(2, "first").toBuilder().setDirectoryId("first-disk"));
+        Rig.Client second = register(other);
+        rig.settle();
+
+        assertThat(rig.log.image().broker(2).orElseThrow().incarnation()).isEqualTo("first");
+        assertThat(first.ended).isFalse();
+        assertThat(second.last().getRefused().getCode()).isEqualTo(RefusalCode.OVERLOADED);
+
+        Rig.Client retry = register(other);
+        rig.settle();
+        assertThat(retry.last().getRefused().getCode()).isEqualTo(RefusalCode.DUPLICATE_NODE);
     }
 
     @Test

@@ -55,10 +55,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param broker who registers
  * @param oldHasSession true if a process with this id has an open session
+ * @param sessionCheckedAt the next offset of the log when that was checked; it says nothing about a process that has registered since
  * @param diedLeading leads that were under way when its last process ended: each may be what it died of
  * @param parking when a partition is parked
  */
-public record RegisterBroker(Registration broker, boolean oldHasSession, List<LeadReport> diedLeading, Parking parking)
+public record RegisterBroker(
+        Registration broker,
+        boolean oldHasSession,
+        long sessionCheckedAt,
+        List<LeadReport> diedLeading,
+        Parking parking)
         implements Command<Long> {
     /** Largest node id. */
     public static final int MAX_ID = NodeId.MAX;
@@ -72,9 +78,9 @@ public record RegisterBroker(Registration broker, boolean oldHasSession, List<Le
         diedLeading = List.copyOf(diedLeading);
     }
 
-    /** With the default rules, and no lead under way. */
+    /** With the default rules, no lead under way, and no concurrent registration. */
     public RegisterBroker(Registration broker, boolean oldHasSession) {
-        this(broker, oldHasSession, List.of(), Parking.DEFAULTS);
+        this(broker, oldHasSession, Long.MAX_VALUE, List.of(), Parking.DEFAULTS);
     }
 
     /**
@@ -346,6 +352,12 @@ public record RegisterBroker(Registration broker, boolean oldHasSession, List<Le
     }
 
     private void checkReplaceable(MetadataImage image, Broker old, boolean sameDirectory) {
+        if (old.epoch() >= sessionCheckedAt) {
+            throw new MusterException(
+                    ErrorCode.OVERLOADED,
+                    "Another process with node.id " + old.id() + " has just registered at " + old.endpoint()
+                            + "; register again.");
+        }
         if (sameDirectory && oldHasSession) {
             throw new MusterException(
                     ErrorCode.ALREADY_EXISTS,
