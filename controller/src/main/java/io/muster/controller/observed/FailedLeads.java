@@ -32,13 +32,9 @@ final class FailedLeads {
         private int length;
         private long leaderEpoch = -1;
         private long brokerEpoch = -1;
-        /**
-         * Earlier leaders that have missed a timeout, by its declared value: a slow {@code lead} says nothing about {@code prepare}. A process
-         * that misses it again in a row counts once: no other was slow.
-         */
-        private final Map<Long, Integer> misses = new HashMap<>();
+        /** Earlier leaders that have missed their timeout. A process that misses it again in a row counts once: no other was slow. */
+        private int misses;
 
-        private long declaredMs;
         private boolean isTimedOut;
         private boolean isSlow;
         private boolean isDue;
@@ -57,15 +53,12 @@ final class FailedLeads {
             if (epoch != leaderEpoch) {
                 leaderEpoch = epoch;
                 length++;
-                if (isTimedOut && isDue && leader.epoch() != brokerEpoch) {
-                    misses.merge(declaredMs, 1, Integer::sum);
-                }
+                misses += isTimedOut && isDue && leader.epoch() != brokerEpoch ? 1 : 0;
                 brokerEpoch = leader.epoch();
                 firstReportNs = nowNs;
                 // The previous leader's last report moved the partition.
                 backoffEndNs = reportedNs + BACKOFF_NS.delay(length - IMMEDIATE_RETRIES);
             }
-            declaredMs = report.getTimeoutMs();
             isTimedOut = report.getTimedOut();
             isDue = isTimedOut ? hasMissedDoubledTimeout(report, nowNs) : nowNs - backoffEndNs >= 0;
             reportedNs = nowNs;
@@ -73,11 +66,10 @@ final class FailedLeads {
 
         /** The call may be slow on every broker, so the doubling has no cap. */
         private boolean hasMissedDoubledTimeout(LeadReport report, long nowNs) {
-            boolean isDeclared = declaredMs > 0;
-            long timeoutMs = isDeclared ? declaredMs : EARLIER_TIMEOUT_MS;
+            boolean isDeclared = report.getTimeoutMs() > 0;
+            long timeoutMs = isDeclared ? report.getTimeoutMs() : EARLIER_TIMEOUT_MS;
             long stalledMs = isDeclared ? report.getStalledMs() : timeoutMs + (nowNs - firstReportNs) / 1_000_000;
-            int missed = misses.getOrDefault(declaredMs, 0);
-            return stalledMs >= new ExponentialBackoff(timeoutMs, Long.MAX_VALUE).delay(missed + 1);
+            return stalledMs >= new ExponentialBackoff(timeoutMs, Long.MAX_VALUE).delay(misses + 1);
         }
 
         LeadFailures summary() {
@@ -113,7 +105,7 @@ final class FailedLeads {
     /** A call of the broker has succeeded after its timeout. */
     void succeededLate(int broker) {
         for (Streak streak : streaks.values()) {
-            streak.isSlow |= (streak.isTimedOut || !streak.misses.isEmpty()) && streak.brokers.containsKey(broker);
+            streak.isSlow |= (streak.isTimedOut || streak.misses > 0) && streak.brokers.containsKey(broker);
         }
     }
 

@@ -78,28 +78,6 @@ class FailingWorkTest {
         assertThat(c.isStarting(c.first())).isFalse();
     }
 
-    /** The longer timeout stands for that of the leader's {@code prepare}. */
-    @Test
-    void aMissDoublesOnlyTheTimeoutThatWasMissed() {
-        HealingCluster c = new HealingCluster(10, 1, 1, STATE_NONE);
-        c.leadSeconds = HealingCluster.NEVER;
-        c.leadDeadlineSeconds = 30;
-        c.run(35);
-        assertThat(c.leaders).hasSize(2);
-
-        c.leadDeadlineSeconds = 300;
-        c.run(290);
-        assertThat(c.leaders).hasSize(2);
-        c.run(15);
-        assertThat(c.leaders).hasSize(3);
-
-        c.leadDeadlineSeconds = 30;
-        c.run(45);
-        assertThat(c.leaders).hasSize(3);
-        c.run(20);
-        assertThat(c.leaders).hasSize(4);
-    }
-
     @Test
     void aReplicaThatKeepsFailingIsReplacedAfterTheDelay() {
         HealingCluster c = new HealingCluster(3, 6, 2, STATE_DURABLE);
