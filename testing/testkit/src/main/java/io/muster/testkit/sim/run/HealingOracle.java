@@ -11,6 +11,7 @@ import io.muster.testkit.sim.node.SimCluster;
 import io.muster.testkit.sim.node.SimNode;
 import java.util.HashMap;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -78,10 +79,7 @@ final class HealingOracle {
                     && graceSeconds.merge(state.slot(), 1, Integer::sum) <= GRACE_SECONDS) {
                 return false;
             }
-            long bound = incidents.stream()
-                    .mapToLong(incident ->
-                            incident.unservedSeconds + timeoutSeconds(state.resource(), incident.hungCall()))
-                    .sum();
+            long bound = unservedBound(state.resource());
             require(
                     FailureClass.OUTAGE,
                     unservedSeconds.merge(state.slot(), 1, Integer::sum) <= bound,
@@ -102,6 +100,20 @@ final class HealingOracle {
                             + " working replicas, and healthy brokers could hold " + possible);
         }
         return replicas >= possible;
+    }
+
+    /** A missed timeout doubles the partition's next one (docs/self-healing.md), and the longer call may be the second to hang. */
+    private long unservedBound(Resource resource) {
+        LongSummaryStatistics timeouts = incidents.stream()
+                .map(Incident::hungCall)
+                .filter(Objects::nonNull)
+                .mapToLong(call -> timeoutSeconds(resource, call))
+                .summaryStatistics();
+        long doubling = timeouts.getCount() > 1 ? timeouts.getMax() : 0;
+        long handling = incidents.stream()
+                .mapToLong(incident -> incident.unservedSeconds)
+                .sum();
+        return handling + timeouts.getSum() + doubling;
     }
 
     /** A process in which such a call has succeeded late allows up to twice as long as that one took. */

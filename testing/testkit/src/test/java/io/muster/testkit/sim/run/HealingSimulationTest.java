@@ -87,6 +87,15 @@ class HealingSimulationTest {
                 heartbeats(heartbeat -> heartbeat.clearFailedLeads().clearBecameUnready()));
     }
 
+    /** 40 s for each incident, 30 s for {@code lead}, and twice the 300 s of {@code prepare}. */
+    @Test
+    void twoHungCallsHaveNoDeadline() {
+        OracleSimulationTest.assertCaught(
+                "23: not served for 710 s",
+                (seed, bugs) -> run(seed, List.of(Incident.HUNG_LEAD, Incident.HUNG_PREPARE), bugs),
+                heartbeats(heartbeat -> heartbeat.clearFailedLeads().clearBecameUnready()));
+    }
+
     /** A heavy partition goes from broker to broker while its database is down. */
     @Test
     void retriesOfStatelessWorkCopyNoData() {
@@ -316,7 +325,11 @@ class HealingSimulationTest {
     }
 
     private static SimulationResult run(long seed, Incident incident, PlantedBugs bugs) {
-        Mix mix = Mix.of(STORE, Set.of(), Set.of()).endingWith(List.of(incident));
+        return run(seed, List.of(incident), bugs);
+    }
+
+    private static SimulationResult run(long seed, List<Incident> incidents, PlantedBugs bugs) {
+        Mix mix = Mix.of(STORE, Set.of(), Set.of()).endingWith(incidents);
         return new Simulation(
                         new SimPlan(new ClusterShape(seed, 3, 5, false, 500, 10_000), mix, 5000, 2000),
                         bugs,
