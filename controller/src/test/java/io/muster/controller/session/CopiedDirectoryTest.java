@@ -90,6 +90,18 @@ class CopiedDirectoryTest {
     }
 
     @Test
+    void aRestartDoesNotWaitForThePendingRegistrationOfItsPredecessor() {
+        original.session.onClosed(SessionEnd.BY_PEER, rig.nowNs);
+        rig.addresses.refuse(2);
+        rig.pass(20);
+        register(Rig.broker(2, "dead").toBuilder().setStartNumber(1000));
+        Rig.Client next = register(Rig.broker(2, "next").toBuilder().setStartNumber(1001));
+        rig.settle();
+
+        assertThat(next.last().hasRegistered()).isTrue();
+    }
+
+    @Test
     void theNextProcessOfOneThatIsProvedDeadIsLetInAtOnce() {
         original.session.onClosed(SessionEnd.BY_PEER, rig.nowNs);
         rig.addresses.refuse(2);

@@ -352,7 +352,8 @@ public record RegisterBroker(
     }
 
     private void checkReplaceable(MetadataImage image, Broker old, boolean sameDirectory) {
-        if (old.epoch() >= sessionCheckedAt) {
+        // On one directory, the start numbers have already ordered the two processes.
+        if (!sameDirectory && old.epoch() >= sessionCheckedAt) {
             throw new MusterException(
                     ErrorCode.OVERLOADED,
                     "Another process with node.id " + old.id() + " has just registered at " + old.endpoint()
