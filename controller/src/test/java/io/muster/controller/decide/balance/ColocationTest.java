@@ -258,6 +258,7 @@ class ColocationTest {
         decider.run(new RegisterBroker(
                 Decider.record(owner, "", 100, "again"),
                 false,
+                Long.MAX_VALUE,
                 List.of(LeadReport.newBuilder()
                         .setResourceId(suspect.resource().id())
                         .setPartition(partition)
