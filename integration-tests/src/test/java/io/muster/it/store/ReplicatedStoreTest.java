@@ -68,6 +68,18 @@ class ReplicatedStoreTest {
     }
 
     @Test
+    void aLateDropOfAReplacedProcessLeavesTheCopyOfItsClone() throws Exception {
+        ReplicatedStore clone = new ReplicatedStore(2, files, unused -> Optional.of(info.build()));
+        clone.prepare(partition);
+
+        broker(2).drop(partition);
+        assertThat(files.copies().get(partition.toString())).containsKey(2);
+
+        clone.drop(partition);
+        assertThat(files.copies().get(partition.toString())).doesNotContainKey(2);
+    }
+
+    @Test
     void aFollowerGetsWritesBeforeItIsReadyAndADeposedLeaderWritesNothing() {
         broker(1).writeToAll();
         setReady(2);

@@ -101,6 +101,16 @@ public final class StoreFiles {
         }
     }
 
+    /** Gives the broker's copies to the process that started then. Returns false if a later process has them. */
+    boolean claim(int broker, long startedNanos) throws IOException {
+        Path file = root.resolve("process-" + broker);
+        long holder = Files.exists(file) ? Long.parseLong(Files.readString(file)) : Long.MIN_VALUE;
+        if (holder < startedNanos) {
+            replace(file, Long.toString(startedNanos));
+        }
+        return holder <= startedNanos;
+    }
+
     boolean exists(String partition, int broker) {
         return Files.exists(copyFile(partition, broker));
     }
