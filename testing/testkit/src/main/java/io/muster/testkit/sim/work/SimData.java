@@ -442,6 +442,7 @@ public final class SimData {
                     .toList();
             if (after.leader() != NONE
                     && !data.isComplete(after.leader())
+                    && !isHiddenUnreported(applied.before(), data, after.leader())
                     && (before.isMissing(after.leader()) || !hasLostCopy(applied, data, after.leader()))) {
                 invariants.judge(22, complete.isEmpty(), () -> staleElection(after, complete));
             }
@@ -452,6 +453,12 @@ public final class SimData {
             checkRemembered(data, before, after, applied);
             checkNewlyReady(data, before, after, applied);
         }
+    }
+
+    /** True if the broker has a complete copy, and no process that cannot see it has registered. The next one reports it as missing. */
+    private boolean isHiddenUnreported(MetadataImage image, PartitionData data, int broker) {
+        return data.hiddenCompleteCopies().contains(broker)
+                && (!world.machine(broker).runs() || isRegistering(image, broker));
     }
 
     /** True if a complete list omits a last complete replica whose files still exist. */
