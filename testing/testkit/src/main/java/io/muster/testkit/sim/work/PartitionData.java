@@ -28,6 +28,9 @@ final class PartitionData implements StoredPartition {
     private final Set<Integer> unflushed = new HashSet<>();
 
     private final Map<Integer, Long> hidden = new TreeMap<>();
+
+    /** The start number of the last process that saw a hidden copy. */
+    private final Map<Integer, Long> lastSeenBy = new TreeMap<>();
     private long joinedEpoch;
     private long writes;
     /** The last acknowledged write; 0 if there is none, or an operator has given the data up. */
@@ -62,8 +65,16 @@ final class PartitionData implements StoredPartition {
 
     @Override
     public void hide(int broker) {
+        if (!isHidden(broker)) {
+            long start = world.machine(broker).disk().starts();
+            lastSeenBy.put(broker, start);
+        }
         hidden.put(broker, disk(broker).getOrDefault(file, 0L));
         loseFile(broker);
+    }
+
+    boolean wasLastSeenBy(int broker, long startNumber) {
+        return lastSeenBy.getOrDefault(broker, -1L) == startNumber;
     }
 
     @Override

@@ -455,10 +455,12 @@ public final class SimData {
         }
     }
 
-    /** True if the broker has a complete copy, and no process that cannot see it has registered. The next one reports it as missing. */
-    private boolean isHiddenUnreported(MetadataImage image, PartitionData data, int broker) {
+    /** True if the broker's complete copy was hidden only after its registered process had seen it. The next one reports it as missing. */
+    private static boolean isHiddenUnreported(MetadataImage image, PartitionData data, int broker) {
         return data.hiddenCompleteCopies().contains(broker)
-                && (!world.machine(broker).runs() || isRegistering(image, broker));
+                && image.broker(broker)
+                        .filter(known -> data.wasLastSeenBy(broker, known.startNumber()))
+                        .isPresent();
     }
 
     /** True if a complete list omits a last complete replica whose files still exist. */
