@@ -31,6 +31,7 @@ final class PartitionData implements StoredPartition {
 
     /** The start number of the last process that saw a hidden copy. */
     private final Map<Integer, Long> lastSeenBy = new TreeMap<>();
+
     private long joinedEpoch;
     private long writes;
     /** The last acknowledged write; 0 if there is none, or an operator has given the data up. */
