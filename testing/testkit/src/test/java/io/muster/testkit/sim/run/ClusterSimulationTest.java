@@ -50,7 +50,7 @@ class ClusterSimulationTest {
         assertThat(summary.failures())
                 .noneMatch(failure -> failure.failureClass().blocksRelease());
         assertCoversEverything(summary);
-        assertThat(summary.pairs().neverMet()).isEmpty();
+        coverPairsExcept(summary.pairs());
     }
 
     @Test
@@ -77,12 +77,26 @@ class ClusterSimulationTest {
         Set<FaultKind> missing = EnumSet.allOf(FaultKind.class);
         missing.removeAll(covered);
         for (long seed = 1; seed <= MOST_EXTRA_RUNS && !missing.isEmpty(); seed++) {
-            System.out.println("seed " + seed + " with " + missing);
-            SimulationResult result = new Simulation(SimPlan.withFaults(seed, missing), PlantedBugs.NONE, null, null)
-                    .run(EACH, () -> true);
-            missing.removeAll(result.faults().keySet());
+            missing.removeAll(runWith(seed, missing).faults().keySet());
         }
         assertThat(missing).as("faults that never take effect").isEmpty();
+    }
+
+    /** The same for pairs, of which a rare one can miss all seeds by chance. */
+    private static void coverPairsExcept(PairCoverage covered) {
+        PairCoverage pairs = covered;
+        for (long seed = 1; seed <= MOST_EXTRA_RUNS && !pairs.neverMet().isEmpty(); seed++) {
+            PairCoverage.Pair pair = pairs.neverMet().get(0);
+            Set<FaultKind> faults = EnumSet.allOf(FaultKind.class);
+            faults.removeIf(kind -> !List.of(pair.first(), pair.second()).contains("fault " + kind.label()));
+            pairs = pairs.with(runWith(seed, faults).occurred());
+        }
+        assertThat(pairs.neverMet()).as("pairs that never meet").isEmpty();
+    }
+
+    private static SimulationResult runWith(long seed, Set<FaultKind> faults) {
+        System.out.println("seed " + seed + " with " + faults);
+        return new Simulation(SimPlan.withFaults(seed, faults), PlantedBugs.NONE, null, null).run(EACH, () -> true);
     }
 
     private static void assertCoversEverything(SimulationSummary summary) {
