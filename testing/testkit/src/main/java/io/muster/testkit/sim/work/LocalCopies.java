@@ -10,6 +10,7 @@ import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
+import io.muster.testkit.invariant.HandledWork;
 import io.muster.testkit.invariant.Invariants;
 import io.muster.testkit.sim.world.SimProcess;
 import java.util.Arrays;
@@ -116,7 +117,10 @@ final class LocalCopies {
         if (data.ledAtEpoch != state.leaderEpoch() || !cluster.answers(state.leader(), process)) {
             return false;
         }
-        copy(data, state);
+        // A process without the code has nothing that could fetch the data.
+        if (HandledWork.handles(invariants.image(), me, state)) {
+            copy(data, state);
+        }
         return true;
     }
 

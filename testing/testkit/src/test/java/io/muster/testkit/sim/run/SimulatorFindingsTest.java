@@ -28,8 +28,11 @@ import io.muster.rpc.v1.PauseBalanceRequest;
 import io.muster.rpc.v1.SetBrokerFenceRequest;
 import io.muster.rpc.v1.StartOperationRequest;
 import io.muster.testkit.sim.nemesis.Nemesis;
+import io.muster.testkit.sim.node.ClusterShape;
+import io.muster.testkit.sim.node.PlantedBugs;
 import io.muster.testkit.sim.node.SimCluster;
 import io.muster.testkit.sim.work.CallFaults;
+import io.muster.testkit.sim.work.SimFeature;
 import io.muster.testkit.sim.world.CpuBudget;
 import java.util.List;
 import java.util.Objects;
@@ -86,6 +89,26 @@ class SimulatorFindingsTest {
 
         assertThat(cluster.invariants().image().broker(4).orElseThrow().isFenced())
                 .isFalse();
+    }
+
+    /** An election does not wait for such a replica, so the oracle would miss the writes on it. */
+    @Test
+    void aBrokerWithoutTheCodeCopiesNoData() {
+        SimCluster cluster = new SimCluster(
+                new ClusterShape(1, 5, 2, false, 500, 300_000),
+                Set.of(SimFeature.HANDLED_RESOURCES),
+                PlantedBugs.NONE,
+                null,
+                null);
+        cluster.runFor(SETTLE_NS);
+        new Operator(cluster, new SplittableRandom(1))
+                .resources()
+                .create(new SimSetup.Work("store", 1, 2, StateKind.STATE_DURABLE, OwnershipMode.LEASED));
+        cluster.runFor(SETTLE_NS);
+
+        PartitionState partition = cluster.invariants().image().partitionAt(0);
+        assertThat(partition.replicaList()).containsExactly(6, 7);
+        assertThat(cluster.data().completeCopies(partition)).containsExactly(6);
     }
 
     /** Its records of the other voters are foreign too. With this cluster's log id, they would refuse a healthy voter. */
