@@ -11,6 +11,7 @@ import io.muster.log.v1.Record;
 import io.muster.log.v1.ResourceSizeRecord;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.MetadataSize;
+import io.muster.metadata.image.broker.CodeTags;
 import io.muster.metadata.image.resource.Resource;
 import io.muster.metadata.image.resource.SlotRuns;
 import io.muster.rpc.v1.AlterResourceRequest;
@@ -58,6 +59,11 @@ public record AlterResource(AlterResourceRequest request) implements AdminComman
             throw refusal()
                     .invalid("it has " + old.partitions()
                             + " partitions, and the count cannot decrease; create another resource with fewer");
+        }
+        if (old.partitions() == 1 && !CodeTags.lacksAny(old.requiredTags(), CodeTags.of(old.name()))) {
+            throw refusal()
+                    .invalid("it is a singleton, which runs only with one partition; "
+                            + "to spread its work, create another resource");
         }
         if (wanted > CreateResource.MAX_PARTITIONS) {
             throw refusal()

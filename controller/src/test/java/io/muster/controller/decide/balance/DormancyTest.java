@@ -2,6 +2,7 @@ package io.muster.controller.decide.balance;
 
 import static io.muster.metadata.image.PartitionState.NONE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.Voters;
@@ -96,6 +97,18 @@ class DormancyTest {
         assertThat(objections(1)).singleElement().asString().contains("job/0 would have no leader");
         kill(1);
         assertThat(Dormancy.partitions(decider.image())).isEmpty();
+    }
+
+    /** Its brokers would refuse to lead it, and the count cannot decrease again. */
+    @Test
+    void itCannotGrowWhetherOptionalOrNot() {
+        AlterResourceRequest.Builder alter = AlterResourceRequest.newBuilder().setName("job");
+        AlterResource grow = new AlterResource(alter.clone().setPartitions(2).build());
+        assertThatThrownBy(() -> decider.run(grow)).hasMessageContaining("it is a singleton");
+
+        decider.run(AlterResource.of(
+                alter.addRemovedProperties(Resource.OPTIONAL_PROPERTY).build()));
+        assertThatThrownBy(() -> decider.run(grow)).hasMessageContaining("it is a singleton");
     }
 
     @Test

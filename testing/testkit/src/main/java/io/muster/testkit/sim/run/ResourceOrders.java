@@ -226,11 +226,7 @@ final class ResourceOrders {
         }
     }
 
-    /** An optional singleton that grows is no longer optional, and would block every drain once no broker has its code. */
     private static int partitionsMax(Resource resource) {
-        if (resource.isOptional()) {
-            return 1;
-        }
         return resource.isReplicated() ? REPLICATED_PARTITIONS_MAX : PARTITIONS_MAX;
     }
 
