@@ -36,9 +36,7 @@ final class Singletons {
      * @throws IllegalStateException if the resource is not that of a singleton
      */
     static void check(ResourceDetails resource) {
-        boolean hasTag = resource.requiredTags()
-                .keySet()
-                .containsAll(CodeTags.of(resource.name()).keySet());
+        boolean hasTag = CodeTags.isRequiredBy(resource.name(), resource.requiredTags());
         if (resource.partitions() > (hasTag ? 1 : 0)) {
             throw new IllegalStateException("The resource " + resource.name()
                     + " exists, but not as a singleton, so this job does not run. Give the job another name, or run 'muster resources delete "

@@ -60,7 +60,7 @@ public record AlterResource(AlterResourceRequest request) implements AdminComman
                     .invalid("it has " + old.partitions()
                             + " partitions, and the count cannot decrease; create another resource with fewer");
         }
-        if (old.partitions() == 1 && !CodeTags.lacksAny(old.requiredTags(), CodeTags.of(old.name()))) {
+        if (old.partitions() == 1 && CodeTags.isRequiredBy(old.name(), old.requiredTags())) {
             throw refusal()
                     .invalid("it is a singleton, which runs only with one partition; "
                             + "to spread its work, create another resource");

@@ -17,6 +17,11 @@ public final class CodeTags {
         return Map.of(PREFIX + resource, "true");
     }
 
+    /** True if these required tags of the resource include its own code tag. */
+    public static boolean isRequiredBy(String resource, Map<String, String> required) {
+        return required.entrySet().containsAll(of(resource).entrySet());
+    }
+
     /** True if {@code carried} lacks a code tag of {@code required}. */
     public static boolean lacksAny(Map<String, String> carried, Map<String, String> required) {
         if (required.isEmpty()) {
