@@ -98,7 +98,7 @@ public final class PairCoverage {
         impossible().forEach((pair, reason) -> out.println("  " + pair + ": " + reason));
     }
 
-    private static String label(Enum<?> value) {
+    static String label(Enum<?> value) {
         String kind = value instanceof SimFeature ? "feature " : value instanceof FaultKind ? "fault " : "command ";
         return kind + value.name().toLowerCase(Locale.ROOT).replace('_', ' ');
     }

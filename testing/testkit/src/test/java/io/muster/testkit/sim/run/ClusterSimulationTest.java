@@ -88,7 +88,7 @@ class ClusterSimulationTest {
         for (long seed = 1; seed <= MOST_EXTRA_RUNS && !pairs.neverMet().isEmpty(); seed++) {
             PairCoverage.Pair pair = pairs.neverMet().get(0);
             Set<FaultKind> faults = EnumSet.allOf(FaultKind.class);
-            faults.removeIf(kind -> !List.of(pair.first(), pair.second()).contains("fault " + kind.label()));
+            faults.removeIf(kind -> !List.of(pair.first(), pair.second()).contains(PairCoverage.label(kind)));
             pairs = pairs.with(runWith(seed, faults).occurred());
         }
         assertThat(pairs.neverMet()).as("pairs that never meet").isEmpty();
