@@ -23,7 +23,7 @@
   </logger>
   <logger name="org.apache.ratis.grpc.server.GrpcLogAppender" level="OFF"/>
   <!-- Logs connections that arrive while the listener is closing. -->
-  <logger name="io.grpc.netty.shaded.io.netty" level="WARN" additivity="false">
+  <logger name="io.muster.shaded.io.netty" level="WARN" additivity="false">
     <appender-ref ref="brief"/>
   </logger>
   <root level="WARN">

@@ -1,6 +1,5 @@
 package io.muster.node;
 
-import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -17,6 +16,7 @@ import io.muster.node.voter.VoterRole;
 import io.muster.security.Identity;
 import io.muster.security.Refusals;
 import io.muster.security.TransportSecurity;
+import io.muster.shaded.io.grpc.netty.NettyServerBuilder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

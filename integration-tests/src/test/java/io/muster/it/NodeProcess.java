@@ -141,7 +141,7 @@ final class NodeProcess extends ManagedProcess {
                 "-Xmx512m",
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
-                "-Dio.grpc.netty.shaded.io.netty.jfr.enabled=false",
+                "-Dio.muster.shaded.io.netty.jfr.enabled=false",
                 "-Dorg.apache.ratis.thirdparty.io.netty.jfr.enabled=false",
                 "-Dlogback.configurationFile=" + Distribution.home().resolve("conf/logback.xml"),
                 "-Djava.util.logging.config.file=" + Distribution.home().resolve("conf/logging.properties"),

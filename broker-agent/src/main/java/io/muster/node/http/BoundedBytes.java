@@ -1,7 +1,7 @@
 package io.muster.node.http;
 
-import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
-import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
+import io.muster.shaded.io.netty.buffer.ByteBuf;
+import io.muster.shaded.io.netty.buffer.Unpooled;
 import java.io.ByteArrayOutputStream;
 
 /** Collects a page, up to a size. Thread-safe. */

@@ -1,13 +1,13 @@
 package io.muster.node.http;
 
-import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
-import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
-import io.grpc.netty.shaded.io.netty.channel.Channel;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultHttpResponse;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderNames;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderValues;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponseStatus;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
+import io.muster.shaded.io.netty.buffer.ByteBuf;
+import io.muster.shaded.io.netty.buffer.Unpooled;
+import io.muster.shaded.io.netty.channel.Channel;
+import io.muster.shaded.io.netty.handler.codec.http.DefaultHttpResponse;
+import io.muster.shaded.io.netty.handler.codec.http.HttpHeaderNames;
+import io.muster.shaded.io.netty.handler.codec.http.HttpHeaderValues;
+import io.muster.shaded.io.netty.handler.codec.http.HttpResponseStatus;
+import io.muster.shaded.io.netty.handler.codec.http.HttpVersion;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;

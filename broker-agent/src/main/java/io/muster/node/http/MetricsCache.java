@@ -1,7 +1,7 @@
 package io.muster.node.http;
 
-import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.muster.logging.SafeLogger;
+import io.muster.shaded.io.netty.buffer.ByteBuf;
 import io.muster.task.Threads;
 import java.io.IOException;
 import java.util.ArrayList;

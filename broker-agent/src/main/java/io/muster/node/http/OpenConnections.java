@@ -1,6 +1,6 @@
 package io.muster.node.http;
 
-import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.muster.shaded.io.netty.channel.Channel;
 import java.util.LinkedHashSet;
 import java.util.Set;
 

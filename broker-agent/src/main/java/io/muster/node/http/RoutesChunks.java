@@ -1,10 +1,10 @@
 package io.muster.node.http;
 
-import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
-import io.grpc.netty.shaded.io.netty.channel.Channel;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultHttpContent;
 import io.muster.client.follow.RoutesJson;
 import io.muster.routes.Routes;
+import io.muster.shaded.io.netty.buffer.Unpooled;
+import io.muster.shaded.io.netty.channel.Channel;
+import io.muster.shaded.io.netty.handler.codec.http.DefaultHttpContent;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;

@@ -1,6 +1,5 @@
 package io.muster.node.http;
 
-import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.muster.client.follow.RouteBoard;
 import io.muster.client.follow.RoutesJson;
 import io.muster.logging.SafeLogger;
@@ -9,6 +8,7 @@ import io.muster.routes.Routes;
 import io.muster.routes.RoutesChange;
 import io.muster.routes.RoutesChange.LeaderChange;
 import io.muster.routes.RoutesWatch;
+import io.muster.shaded.io.netty.channel.Channel;
 import io.muster.task.Threads;
 import java.util.HashMap;
 import java.util.LinkedHashSet;

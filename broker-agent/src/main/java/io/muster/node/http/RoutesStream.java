@@ -1,11 +1,11 @@
 package io.muster.node.http;
 
-import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
-import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
-import io.grpc.netty.shaded.io.netty.channel.Channel;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultHttpContent;
 import io.muster.routes.Routes;
 import io.muster.routes.RoutesChange;
+import io.muster.shaded.io.netty.buffer.ByteBuf;
+import io.muster.shaded.io.netty.buffer.Unpooled;
+import io.muster.shaded.io.netty.channel.Channel;
+import io.muster.shaded.io.netty.handler.codec.http.DefaultHttpContent;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;

@@ -1,7 +1,7 @@
 package io.muster.node.http;
 
-import io.grpc.netty.shaded.io.netty.channel.Channel;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpRequest;
+import io.muster.shaded.io.netty.channel.Channel;
+import io.muster.shaded.io.netty.handler.codec.http.HttpRequest;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 

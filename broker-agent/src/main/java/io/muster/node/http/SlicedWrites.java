@@ -1,12 +1,12 @@
 package io.muster.node.http;
 
-import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
-import io.grpc.netty.shaded.io.netty.buffer.ByteBufInputStream;
-import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
-import io.grpc.netty.shaded.io.netty.channel.ChannelPromise;
-import io.grpc.netty.shaded.io.netty.handler.stream.ChunkedStream;
-import io.grpc.netty.shaded.io.netty.handler.stream.ChunkedWriteHandler;
 import io.muster.net.DirectMemory;
+import io.muster.shaded.io.netty.buffer.ByteBuf;
+import io.muster.shaded.io.netty.buffer.ByteBufInputStream;
+import io.muster.shaded.io.netty.channel.ChannelHandlerContext;
+import io.muster.shaded.io.netty.channel.ChannelPromise;
+import io.muster.shaded.io.netty.handler.stream.ChunkedStream;
+import io.muster.shaded.io.netty.handler.stream.ChunkedWriteHandler;
 
 /** Writes a large response in slices, as the client reads it. Otherwise all of it would be copied to direct memory at once. */
 final class SlicedWrites extends ChunkedWriteHandler {

@@ -1,9 +1,9 @@
 package io.muster.node.rpc;
 
-import io.grpc.netty.shaded.io.netty.channel.Channel;
-import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
-import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.muster.logging.SafeLogger;
+import io.muster.shaded.io.netty.channel.Channel;
+import io.muster.shaded.io.netty.channel.ChannelHandlerContext;
+import io.muster.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.HashMap;

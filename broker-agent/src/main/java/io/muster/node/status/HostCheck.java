@@ -1,10 +1,10 @@
 package io.muster.node.status;
 
-import io.grpc.netty.shaded.io.netty.util.NetUtil;
 import io.muster.config.SecurityKeys;
 import io.muster.config.StatusPageKeys;
 import io.muster.net.HostPort;
 import io.muster.node.config.NodeConfig;
+import io.muster.shaded.io.netty.util.NetUtil;
 import java.util.Set;
 import java.util.TreeSet;
 

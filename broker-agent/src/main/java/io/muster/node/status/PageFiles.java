@@ -1,7 +1,7 @@
 package io.muster.node.status;
 
-import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.muster.node.http.HttpReply;
+import io.muster.shaded.io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -1,13 +1,6 @@
 package io.muster.node.status;
 
 import com.google.protobuf.Message;
-import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
-import io.grpc.netty.shaded.io.netty.channel.Channel;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderNames;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpMethod;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpRequest;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.QueryStringDecoder;
 import io.muster.client.Answers;
 import io.muster.client.MusterAdmin;
 import io.muster.config.SecurityKeys;
@@ -19,6 +12,13 @@ import io.muster.node.config.NodeConfig;
 import io.muster.node.http.HttpReply;
 import io.muster.node.http.Site;
 import io.muster.rpc.v1.Timeline;
+import io.muster.shaded.io.netty.buffer.Unpooled;
+import io.muster.shaded.io.netty.channel.Channel;
+import io.muster.shaded.io.netty.handler.codec.http.HttpHeaderNames;
+import io.muster.shaded.io.netty.handler.codec.http.HttpMethod;
+import io.muster.shaded.io.netty.handler.codec.http.HttpRequest;
+import io.muster.shaded.io.netty.handler.codec.http.HttpVersion;
+import io.muster.shaded.io.netty.handler.codec.http.QueryStringDecoder;
 import io.muster.task.Threads;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

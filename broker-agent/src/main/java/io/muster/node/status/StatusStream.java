@@ -1,11 +1,11 @@
 package io.muster.node.status;
 
-import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.muster.client.MusterAdmin;
 import io.muster.client.status.StatusWatch;
 import io.muster.node.http.HttpReply;
 import io.muster.rpc.v1.ClusterStatus;
 import io.muster.rpc.v1.StatusReport;
+import io.muster.shaded.io.netty.channel.Channel;
 import io.muster.task.Surviving;
 import io.muster.task.Threads;
 import java.time.Duration;

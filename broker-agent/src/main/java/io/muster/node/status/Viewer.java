@@ -1,13 +1,13 @@
 package io.muster.node.status;
 
-import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
-import io.grpc.netty.shaded.io.netty.channel.Channel;
-import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultHttpContent;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultHttpResponse;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderNames;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderValues;
 import io.muster.node.http.HttpReply;
+import io.muster.shaded.io.netty.buffer.Unpooled;
+import io.muster.shaded.io.netty.channel.Channel;
+import io.muster.shaded.io.netty.channel.ChannelFuture;
+import io.muster.shaded.io.netty.handler.codec.http.DefaultHttpContent;
+import io.muster.shaded.io.netty.handler.codec.http.DefaultHttpResponse;
+import io.muster.shaded.io.netty.handler.codec.http.HttpHeaderNames;
+import io.muster.shaded.io.netty.handler.codec.http.HttpHeaderValues;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -1,8 +1,6 @@
 package io.muster.node.voter;
 
 import io.grpc.BindableService;
-import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiator.ProtocolNegotiator;
-import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.muster.client.feed.Feed;
 import io.muster.client.feed.FeedListener;
 import io.muster.metadata.image.MetadataImage;
@@ -10,6 +8,8 @@ import io.muster.rpc.v1.ConnectionPath;
 import io.muster.rpc.v1.DescribeNodeReply;
 import io.muster.rpc.v1.DescribeNodeRequest;
 import io.muster.rpc.v1.TimelineSample;
+import io.muster.shaded.io.grpc.netty.InternalProtocolNegotiator.ProtocolNegotiator;
+import io.muster.shaded.io.grpc.netty.NettyServerBuilder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

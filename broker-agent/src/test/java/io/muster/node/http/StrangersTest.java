@@ -3,11 +3,11 @@ package io.muster.node.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.grpc.netty.shaded.io.netty.channel.Channel;
-import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
-import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpRequest;
 import io.muster.client.follow.RouteBoard;
+import io.muster.shaded.io.netty.channel.Channel;
+import io.muster.shaded.io.netty.channel.ChannelHandlerContext;
+import io.muster.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
+import io.muster.shaded.io.netty.handler.codec.http.HttpRequest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

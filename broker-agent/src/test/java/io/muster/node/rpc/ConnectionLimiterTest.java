@@ -2,8 +2,8 @@ package io.muster.node.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grpc.netty.shaded.io.netty.channel.Channel;
-import io.grpc.netty.shaded.io.netty.channel.embedded.EmbeddedChannel;
+import io.muster.shaded.io.netty.channel.Channel;
+import io.muster.shaded.io.netty.channel.embedded.EmbeddedChannel;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import org.junit.jupiter.api.Test;

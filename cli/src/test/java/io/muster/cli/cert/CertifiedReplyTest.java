@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Server;
 import io.grpc.TlsServerCredentials;
-import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.muster.client.locate.NodeQuestions;
 import io.muster.client.transport.Channels;
@@ -15,6 +14,7 @@ import io.muster.rpc.v1.NodeServiceGrpc;
 import io.muster.security.Identity;
 import io.muster.security.Principal;
 import io.muster.security.SecurityFiles;
+import io.muster.shaded.io.grpc.netty.NettyServerBuilder;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

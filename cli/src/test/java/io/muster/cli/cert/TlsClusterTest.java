@@ -367,10 +367,10 @@ class TlsClusterTest {
             assertThatThrownBy(() -> describe(Channels.tls(stranger))).hasMessageContaining("UNAVAILABLE");
         }
         // without a certificate of its own, but with trust in the cluster's
-        var context = io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts.forClient()
+        var context = io.muster.shaded.io.grpc.netty.GrpcSslContexts.forClient()
                 .trustManager(dir.resolve("ca.pem").toFile())
                 .build();
-        ManagedChannel anonymous = io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder.forTarget(first.toString())
+        ManagedChannel anonymous = io.muster.shaded.io.grpc.netty.NettyChannelBuilder.forTarget(first.toString())
                 .sslContext(context)
                 .build();
         try {

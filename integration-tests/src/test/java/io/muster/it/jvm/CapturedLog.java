@@ -37,7 +37,7 @@ public final class CapturedLog extends AppenderBase<ILoggingEvent> implements Au
     List<String> withStackTrace() {
         return messages(event -> event.getThrowableProxy() != null
                 && !event.getLoggerName().startsWith("org.apache.ratis.")
-                && !event.getLoggerName().startsWith("io.grpc.netty.shaded.io.netty."));
+                && !event.getLoggerName().startsWith("io.muster.shaded.io.netty."));
     }
 
     private List<String> messages(Predicate<ILoggingEvent> filter) {

@@ -1,8 +1,8 @@
 package io.muster.voter.rpc;
 
-import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiator.ProtocolNegotiator;
-import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiators;
-import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.muster.shaded.io.grpc.netty.InternalProtocolNegotiator.ProtocolNegotiator;
+import io.muster.shaded.io.grpc.netty.InternalProtocolNegotiators;
+import io.muster.shaded.io.grpc.netty.NettyServerBuilder;
 
 /** Makes a gRPC server record how the connection of each session ended. Proof of death uses that. Stateless. */
 public final class ConnectionEnds {

@@ -2,11 +2,11 @@ package io.muster.client.transport;
 
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannelBuilder;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
-import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.muster.net.HostPort;
 import io.muster.security.Identity;
 import io.muster.security.TransportSecurity;
+import io.muster.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.muster.shaded.io.netty.channel.ChannelOption;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Optional;

@@ -1,15 +1,15 @@
 package io.muster.client.transport;
 
-import io.grpc.netty.shaded.io.netty.buffer.AbstractByteBufAllocator;
-import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
-import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
-import io.grpc.netty.shaded.io.netty.buffer.PooledByteBufAllocator;
-import io.grpc.netty.shaded.io.netty.buffer.UnpooledHeapByteBuf;
-import io.grpc.netty.shaded.io.netty.channel.Channel;
-import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
-import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
-import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.muster.net.DirectMemory;
+import io.muster.shaded.io.netty.buffer.AbstractByteBufAllocator;
+import io.muster.shaded.io.netty.buffer.ByteBuf;
+import io.muster.shaded.io.netty.buffer.ByteBufAllocator;
+import io.muster.shaded.io.netty.buffer.PooledByteBufAllocator;
+import io.muster.shaded.io.netty.buffer.UnpooledHeapByteBuf;
+import io.muster.shaded.io.netty.channel.Channel;
+import io.muster.shaded.io.netty.channel.ChannelHandler;
+import io.muster.shaded.io.netty.channel.ChannelHandlerContext;
+import io.muster.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import java.util.concurrent.Executor;
 
 /**

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.grpc.ConnectivityState;
 import io.grpc.Server;
-import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.muster.client.transport.Channels;
 import io.muster.config.ports.FreePorts;
@@ -17,6 +16,7 @@ import io.muster.rpc.v1.DescribeNodeRequest;
 import io.muster.rpc.v1.DescribeQuorumReply;
 import io.muster.rpc.v1.DescribeQuorumRequest;
 import io.muster.rpc.v1.NodeServiceGrpc;
+import io.muster.shaded.io.grpc.netty.NettyServerBuilder;
 import io.muster.task.Waits;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -2,8 +2,8 @@ package io.muster.client.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
-import io.grpc.netty.shaded.io.netty.channel.embedded.EmbeddedChannel;
+import io.muster.shaded.io.netty.buffer.ByteBuf;
+import io.muster.shaded.io.netty.channel.embedded.EmbeddedChannel;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
