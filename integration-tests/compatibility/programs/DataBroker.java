@@ -9,6 +9,7 @@ public class DataBroker {
     public static void main(String[] args) throws Exception {
         Muster.builder(Path.of(args[0]))
                 .data(DataDirectory.forced(Files.createDirectories(Path.of(args[1]))))
+                .handles("orders", "deleted", "ledger", "stream", "journal", "late")
                 .join(new WitnessWorkload(0, null, WitnessWorkload.INTERVAL))
                 .awaitExit();
     }

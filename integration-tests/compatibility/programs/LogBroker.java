@@ -25,6 +25,7 @@ public class LogBroker implements Workload {
         DataDirectory data = DataDirectory.buffered(Files.createDirectories(Path.of(args[1])), () -> {});
         Muster.builder(Path.of(args[0]))
                 .data(end > 0 ? data : data.stored(List.of(new Partition("foreign", 9, 0))))
+                .handles("orders", "deleted", "ledger", "stream", "journal", "late")
                 .join(new LogBroker(end))
                 .awaitExit();
     }

@@ -12,6 +12,7 @@ public class SavingBroker implements Workload {
     public static void main(String[] args) throws Exception {
         Muster.builder(Path.of(args[0]))
                 .data(DataDirectory.forced(Files.createDirectories(Path.of(args[1]))))
+                .handles("orders", "deleted", "ledger", "stream", "journal", "late")
                 .join(new SavingBroker())
                 .awaitExit();
     }

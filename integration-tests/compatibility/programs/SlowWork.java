@@ -24,7 +24,7 @@ public class SlowWork implements Workload {
     }
 
     public static Muster start(Path config, ToLongBiFunction<String, Integer> durationMs, BiConsumer<String, Integer> journal) {
-        return Muster.builder(config).shutdownHook(false).onFailure(exit -> journal.accept("exit", -1)).join(new SlowWork(durationMs, journal));
+        return Muster.builder(config).shutdownHook(false).onFailure(exit -> journal.accept("exit", -1)).handles("work").join(new SlowWork(durationMs, journal));
     }
 
     private void work(String step, Partition partition) throws InterruptedException {

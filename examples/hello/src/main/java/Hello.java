@@ -15,6 +15,7 @@ public record Hello(String node) implements Workload {
                 .set("node.id", args[0])
                 .set("controller.quorum.voters", "1@" + AT + "11,2@" + AT + "12,3@" + AT + "13")
                 .set("log.dir", "target/run/" + args[0])
+                .handles("hello")
                 .join(new Hello(args[0]));
         muster.awaitBrokers(3, Duration.ofMinutes(5));
         Answers.await(muster.admin().ensureResource("hello", ResourceSpec.of(6, 2))); // 6 partitions, 2 replicas

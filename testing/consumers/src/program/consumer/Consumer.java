@@ -60,7 +60,7 @@ public final class Consumer {
             @Override
             public void release(Ownership ownership, Duration timeLeft) {}
         };
-        try (Muster muster = Muster.join(config, workload)) {
+        try (Muster muster = Muster.builder(config).handles("orders").join(workload)) {
             check(muster.awaitUnfenced(Duration.ofMinutes(2)), "unfenced");
             run(command, "resources", "create", "orders", "--partitions", "1", "--replicas", "1", "--bootstrap",
                     "127.0.0.1:" + rpc);

@@ -41,6 +41,7 @@ public final class Node implements Workload, IAuthenticator {
                 .set("node.id", args[0])
                 .set("controller.quorum.voters", "1@" + AT + "11,2@" + AT + "12,3@" + AT + "13")
                 .set("log.dir", "target/run/" + args[0])
+                .handles("clients")
                 .join(node);
         muster.awaitBrokers(3, Duration.ofMinutes(5));
         Answers.await(muster.admin().ensureResource("clients", ResourceSpec.of(PARTITIONS, 2)));

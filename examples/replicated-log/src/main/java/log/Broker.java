@@ -77,7 +77,7 @@ public final class Broker implements Workload {
         if (clusterId != null) {
             member.formatIfBlank(clusterId);
         }
-        joined.complete(member.data(storage.inspect()).join(this));
+        joined.complete(member.handlesAll().data(storage.inspect()).join(this)); // each topic is a resource
         return joined.join();
     }
 

@@ -18,6 +18,7 @@ public final class Main {
                 .set("broker.endpoints", ShardedCache.ENDPOINT + "=127.0.0.1:" + args[1])
                 // A lease that expires for a moment must not empty the cache.
                 .set("broker.lease.grace.ms", "30000")
+                .handles(ShardedCache.RESOURCE)
                 .join(cache)) {
             server.createContext("/", exchange -> cache.answer(exchange, muster));
             server.setExecutor(Executors.newFixedThreadPool(8));

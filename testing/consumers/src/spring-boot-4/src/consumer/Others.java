@@ -3,6 +3,7 @@ package consumer;
 import io.muster.Muster;
 import io.muster.agent.Ownership;
 import io.muster.agent.Workload;
+import io.muster.spring.MusterCustomizer;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;
@@ -62,6 +63,11 @@ public class Others {
         Map<String, Object> properties = new HashMap<>();
         node.forEach((key, value) -> properties.put("muster." + key, value));
         return properties;
+    }
+
+    @Bean
+    MusterCustomizer resources() {
+        return member -> member.handles("orders");
     }
 
     @Bean

@@ -4,6 +4,7 @@ import io.micrometer.prometheus.PrometheusMeterRegistry;
 import io.muster.Muster;
 import io.muster.agent.Ownership;
 import io.muster.agent.Workload;
+import io.muster.spring.MusterCustomizer;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -16,6 +17,7 @@ import org.jboss.logging.Logger;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
@@ -55,6 +57,11 @@ public class Others {
         if (!scraped.contains("muster_info{") || !scraped.contains("_seconds_bucket{") || !scraped.contains("ratis_server_")) {
             throw new IllegalStateException("Muster's meters are missing:\n" + scraped);
         }
+    }
+
+    @Bean
+    MusterCustomizer resources() {
+        return member -> member.handles("orders");
     }
 
     @Component

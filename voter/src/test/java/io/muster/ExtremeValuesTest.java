@@ -326,7 +326,7 @@ class ExtremeValuesTest implements Workload {
     }
 
     private Muster join(Muster.Builder builder) {
-        Muster member = builder.join(this);
+        Muster member = builder.handlesAll().join(this);
         members.add(member);
         return member;
     }
@@ -359,7 +359,7 @@ class ExtremeValuesTest implements Workload {
     private void assertRefusedOrJoins(Muster.Builder builder, Object cause) {
         Muster member;
         try {
-            member = builder.join(this);
+            member = builder.handlesAll().join(this);
         } catch (RuntimeException refused) {
             return;
         }

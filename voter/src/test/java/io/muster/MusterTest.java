@@ -77,6 +77,7 @@ class MusterTest {
                 Muster muster = Muster.builder(cluster.config(1))
                         .data(data)
                         .onFailure(exit -> {})
+                        .handlesAll()
                         .join(new Names())) {
             assertThat(muster.awaitUnfenced(SOON)).isTrue();
             CompletableFuture<Void> handOver = CompletableFuture.runAsync(muster::handOver);
@@ -98,6 +99,7 @@ class MusterTest {
             try (Muster muster = Muster.builder(config)
                     .set("broker.endpoints", "client=h:9")
                     .onFailure(exit -> {})
+                    .handlesAll()
                     .join(names)) {
                 assertThat(muster.awaitUnfenced(SOON)).isTrue();
                 assertThat(muster.leaderOf("orders", 0)).isEmpty();
@@ -123,8 +125,10 @@ class MusterTest {
             cluster.start(1);
             cluster.awaitUnfenced();
             cluster.create("orders", 2, 1);
-            try (Muster muster =
-                    Muster.builder(cluster.config(2)).onFailure(exit -> {}).join(names)) {
+            try (Muster muster = Muster.builder(cluster.config(2))
+                    .onFailure(exit -> {})
+                    .handlesAll()
+                    .join(names)) {
                 assertThat(muster.awaitUnfenced(SOON)).isTrue();
                 assertThat(muster.routes().partitionsOf("orders")).isEqualTo(2);
                 await().atMost(SOON) // one of them may be moving here
@@ -137,12 +141,16 @@ class MusterTest {
     @Test
     void aProgramWaitsForTheBrokersThatItsReplicasNeed() throws Exception {
         try (LocalCluster cluster = new LocalCluster(dir, 1, 1);
-                Muster first =
-                        Muster.builder(cluster.config(1)).onFailure(exit -> {}).join(new Names())) {
+                Muster first = Muster.builder(cluster.config(1))
+                        .onFailure(exit -> {})
+                        .handlesAll()
+                        .join(new Names())) {
             assertThat(first.awaitBrokers(1, SOON)).isTrue();
             assertThat(first.awaitBrokers(2, Duration.ZERO)).isFalse();
-            try (Muster second =
-                    Muster.builder(cluster.config(2)).onFailure(exit -> {}).join(new Names())) {
+            try (Muster second = Muster.builder(cluster.config(2))
+                    .onFailure(exit -> {})
+                    .handlesAll()
+                    .join(new Names())) {
                 assertThat(first.awaitBrokers(2, SOON)).isTrue();
                 assertThat(second.awaitBrokers(2, SOON)).isTrue();
                 Answers.await(second.admin().ensureResource("orders", ResourceSpec.of(4, 2)));
@@ -216,7 +224,8 @@ class MusterTest {
                 builder.set(line.substring(0, line.indexOf('=')), line.substring(line.indexOf('=') + 1));
             }
             Path data = dir.resolve("new");
-            try (Muster muster = builder.set("log.dir", data.toString()).join(names)) {
+            try (Muster muster =
+                    builder.set("log.dir", data.toString()).handlesAll().join(names)) {
                 assertThat(muster.awaitUnfenced(SOON)).isTrue();
                 assertThat(meters.getMeters())
                         .anyMatch(meter -> meter.getId().getName().startsWith("muster.agent"))
@@ -234,7 +243,8 @@ class MusterTest {
 
     @Test
     void aProgramThatLacksValuesIsToldAll() {
-        assertThatThrownBy(() -> Muster.builder().set("node.idd", "7").join(new Names()))
+        assertThatThrownBy(
+                        () -> Muster.builder().set("node.idd", "7").handlesAll().join(new Names()))
                 .isInstanceOf(MusterException.class)
                 .hasMessageStartingWith("The configuration of this program has ")
                 .hasMessageContainingAll(
@@ -249,8 +259,10 @@ class MusterTest {
         try (LocalCluster cluster = new LocalCluster(dir, 1, 1)) {
             cluster.start(1);
             cluster.awaitUnfenced();
-            try (Muster muster =
-                    Muster.builder(cluster.config(2)).onFailure(exit -> {}).join(names)) {
+            try (Muster muster = Muster.builder(cluster.config(2))
+                    .onFailure(exit -> {})
+                    .handlesAll()
+                    .join(names)) {
                 assertThat(muster.awaitUnfenced(SOON)).isTrue();
                 cluster.create("orders", 4, 2);
                 await().atMost(SOON).until(() -> names.led.size() == 2);

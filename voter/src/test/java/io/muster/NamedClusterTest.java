@@ -310,7 +310,7 @@ class NamedClusterTest implements Workload {
     }
 
     private Muster join(Muster.Builder builder) {
-        Muster member = builder.join(this);
+        Muster member = builder.handlesAll().join(this);
         members.add(member);
         return member;
     }

@@ -138,7 +138,7 @@ class SameNameTest implements Workload {
     }
 
     private Muster join(Muster.Builder builder) {
-        Muster member = builder.join(this);
+        Muster member = builder.handlesAll().join(this);
         members.add(member);
         return member;
     }

@@ -41,6 +41,7 @@ class CleanStopIT {
                     .set("controller.quorum.bootstrap.servers", args[2])
                     .formatIfBlank(UUID.randomUUID().toString())
                     .data(data)
+                    .handlesAll()
                     .join(new Store())) {
                 Files.createFile(dir.resolve("joined"));
                 member.awaitExit();

@@ -33,7 +33,7 @@ public final class GuestNode implements Workload {
 
     public static void main(String[] args) throws Exception {
         Path config = Path.of(args[0]);
-        Muster muster = Muster.builder(config).join(new GuestNode());
+        Muster muster = Muster.builder(config).handlesAll().join(new GuestNode());
         Path asked = questionFile(config);
         while (true) {
             if (Files.exists(asked)) {

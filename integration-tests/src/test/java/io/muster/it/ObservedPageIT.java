@@ -155,6 +155,7 @@ class ObservedPageIT {
                 .set("controller.quorum.bootstrap.servers", cluster.bootstrap())
                 .formatIfBlank(Answers.await(cluster.admin().describeQuorum()).getClusterId())
                 .shutdownHook(false)
+                .handlesAll()
                 .join(new FaultyWorkload());
         try (duplicate) {
             browser.open(page);

@@ -122,7 +122,7 @@ class RestoredGrowthTest {
             builder.data(DataDirectory.forced(Files.createDirectories(dir.resolve("disk-" + id)))
                     .storedExactly(disk(id)));
         }
-        members.put(id, builder.join(new Log(id)));
+        members.put(id, builder.handlesAll().join(new Log(id)));
     }
 
     private void kill(int id) throws Exception {

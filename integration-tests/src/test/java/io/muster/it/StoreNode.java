@@ -50,8 +50,9 @@ public final class StoreNode {
         CompletableFuture<Muster> joined = new CompletableFuture<>(); // callbacks may start before join returns
         ReplicatedStore store = new ReplicatedStore(
                 id, files(config.resolveSibling(".")), partition -> describe(joined.join(), partition));
-        Muster muster =
-                Muster.builder(config).shutdownHook(closesAtShutdown).join(new Both(store, witness(id, List.of(args))));
+        Muster muster = forAnyResource(Muster.builder(config))
+                .shutdownHook(closesAtShutdown)
+                .join(new Both(store, witness(id, List.of(args))));
         joined.complete(muster);
         Thread writer = new Thread(() -> writeForever(store), "store-writer");
         writer.setDaemon(true);
@@ -61,6 +62,17 @@ public final class StoreNode {
         });
         writer.start();
         return muster;
+    }
+
+    /** The tests make up names of resources. This program also runs on 0.5.0, which lacks the call and takes any resource without it. */
+    private static Muster.Builder forAnyResource(Muster.Builder member) {
+        try {
+            return (Muster.Builder) Muster.Builder.class.getMethod("handlesAll").invoke(member);
+        } catch (NoSuchMethodException e) {
+            return member;
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError(e.getMessage(), e);
+        }
     }
 
     private static void writeForever(ReplicatedStore store) {

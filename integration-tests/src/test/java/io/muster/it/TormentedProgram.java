@@ -27,7 +27,8 @@ public final class TormentedProgram implements Workload {
 
     /** @param args the config file; then "careless" if it is to act without its guard, as long as nobody tells it to stop */
     public static void main(String[] args) throws InterruptedException {
-        try (Muster muster = Muster.join(Path.of(args[0]), new TormentedProgram(args.length > 1))) {
+        try (Muster muster =
+                Muster.builder(Path.of(args[0])).handlesAll().join(new TormentedProgram(args.length > 1))) {
             muster.awaitExit();
         }
     }

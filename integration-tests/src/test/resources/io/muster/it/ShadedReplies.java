@@ -25,7 +25,7 @@ public class ShadedReplies {
     public static void main(String[] args) throws Exception {
         Exception foreign = new java.io.IOException(new SQLException("a class outside java.base"));
         System.out.println("without a voter: " + read(foreign));
-        try (Muster muster = Muster.builder(Path.of(args[0])).join(new io.muster.it.GuestNode())) {
+        try (Muster muster = Muster.builder(Path.of(args[0])).handlesAll().join(new io.muster.it.GuestNode())) {
             if (!muster.awaitUnfenced(Duration.ofSeconds(60))) {
                 throw new IllegalStateException("the node did not start");
             }

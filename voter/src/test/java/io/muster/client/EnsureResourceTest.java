@@ -35,13 +35,16 @@ class EnsureResourceTest {
     @BeforeAll
     static void start(@TempDir Path dir) throws InterruptedException {
         cluster = new LocalCluster(dir, 1, 1);
-        voter = Muster.builder(cluster.config(1)).meterRegistry(METERS).join(new Workload() {
-            @Override
-            public void lead(Ownership ownership) {}
+        voter = Muster.builder(cluster.config(1))
+                .meterRegistry(METERS)
+                .handlesAll()
+                .join(new Workload() {
+                    @Override
+                    public void lead(Ownership ownership) {}
 
-            @Override
-            public void release(Ownership ownership, Duration timeLeft) {}
-        });
+                    @Override
+                    public void release(Ownership ownership, Duration timeLeft) {}
+                });
         assertThat(voter.awaitUnfenced(SOON)).isTrue();
     }
 

@@ -31,6 +31,7 @@ class AutoNodeIdTest {
                 .set("log.dir", dir.resolve(directory).toString())
                 .formatIfBlank(clusterId)
                 .shutdownHook(false)
+                .handlesAll()
                 .join(new LedPartitions());
     }
 

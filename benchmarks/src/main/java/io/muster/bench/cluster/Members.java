@@ -76,7 +76,10 @@ public final class Members {
         Members application = new Members();
         List<Muster> members = new ArrayList<>();
         for (String config : args) {
-            members.add(Muster.builder(Path.of(config)).shutdownHook(false).join(application.newWorkload()));
+            members.add(Muster.builder(Path.of(config))
+                    .shutdownHook(false)
+                    .handlesAll()
+                    .join(application.newWorkload()));
         }
         for (Muster member : members) {
             if (!member.awaitUnfenced(BrokerCluster.TIMEOUT)) {

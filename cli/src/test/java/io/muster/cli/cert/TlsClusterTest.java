@@ -609,6 +609,7 @@ class TlsClusterTest {
                                         .admin()
                                         .describeQuorum(DescribeQuorumRequest.getDefaultInstance()))
                                 .getClusterId())
+                        .handlesAll()
                         .join(idle())) {
             assertThat(member.awaitUnfenced(TIMEOUT.multipliedBy(3))).isTrue();
             assertThatThrownBy(() -> Answers.await(member.admin()

@@ -51,6 +51,7 @@ final class DataBrokers implements AutoCloseable {
                 .set("shutdown.timeout.ms", "1000")
                 .shutdownHook(false)
                 .onFailure(exit -> failures.add(exit.reason()))
+                .handlesAll()
                 .join(workload);
         running.add(broker);
         return broker;

@@ -176,6 +176,7 @@ public final class Nodes extends ClusterClient implements AutoCloseable {
         Muster node = Muster.builder(config)
                 .shutdownHook(false)
                 .onFailure(exit -> failures.add(exit.reason()))
+                .handlesAll()
                 .join(workload);
         running.add(node);
         return node;

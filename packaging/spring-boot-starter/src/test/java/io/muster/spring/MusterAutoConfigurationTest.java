@@ -62,6 +62,7 @@ class MusterAutoConfigurationTest {
         String quorum = "127.0.0.1:" + ports.next();
         applications = new ApplicationContextRunner()
                 .withConfiguration(AutoConfigurations.of(MusterAutoConfiguration.class))
+                .withBean("anyResource", MusterCustomizer.class, () -> Muster.Builder::handlesAll)
                 .withPropertyValues(
                         "muster.cluster-id=6f1c6c0e-53b5-4a57-9d0e-2f9a7a2d8f10",
                         "muster.node.id=1",

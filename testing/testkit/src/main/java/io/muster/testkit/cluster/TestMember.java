@@ -20,7 +20,7 @@ final class TestMember {
 
     TestMember(Muster.Builder builder, Workload workload) {
         this.workload = new WatchedWorkload(workload);
-        this.muster = builder.onFailure(exit -> failure = exit).join(this.workload);
+        this.muster = builder.onFailure(exit -> failure = exit).handlesAll().join(this.workload);
     }
 
     boolean isRunning() {
