@@ -68,7 +68,6 @@ public final class DataDirectory {
 
     private List<Partition> stored = List.of();
     private boolean isDeclared;
-    private boolean isComplete;
     private volatile @Nullable CreatedFilesRecord createdFiles;
 
     /** Empty before the member has started, and after a loss. */
@@ -106,48 +105,38 @@ public final class DataDirectory {
     }
 
     /**
-     * Declares the partitions stored in the directory. Muster calls {@link io.muster.agent.Workload#drop} for the orphans among them, which
-     * were moved or deleted while this broker was down. It only logs those that the metadata may not know about: after a restore, or if the
-     * directory was used with another {@code log.dir}. It also keeps those of a resource that has a partition without a leader.
-     *
-     * <p>A ready replica of a durable partition that is not in it catches up with another complete replica. If there is
-     * none, it leads if its {@linkplain io.muster.agent.Workload#position position} shows data, or if no broker has or is known to have had any.
-     * Otherwise the partition waits for its files.
-     *
-     * <p><b>This form can lose data; prefer {@link #storedExactly}.</b> The list may be partial, so without positions Muster cannot tell
-     * missing files from unlisted ones. If all replicas start once without their files, as with a wrong subdirectory, the partition is served
-     * empty. When the files return, their replicas copy the empty partition over them.
-     */
-    public synchronized DataDirectory stored(Collection<Partition> partitions) {
-        partitions.forEach(
-                partition -> Objects.requireNonNull(partition.resource(), "the resource name of a stored partition"));
-        stored = List.copyOf(partitions);
-        isDeclared = true;
-        isComplete = false;
-        return this;
-    }
-
-    /**
-     * Like {@link #stored}, and declares that the list is complete. If the last complete replicas of a partition have had files and none lists
-     * them, the partition does not start empty. It waits until the files return, or for an unclean election.
+     * Declares all partitions that are stored in the directory. A broker needs this list to hold replicas of durable or replicated resources,
+     * unless they allow unclean elections.
      *
      * <p>The list must include every partition of every durable or replicated resource whose {@link io.muster.agent.Workload#prepare} has
      * succeeded here and that was not dropped, even if it is empty. So {@code prepare} must create a file or directory for the partition,
      * and sync it, before it returns. Muster records those partitions in the file {@code muster-partitions.txt}.
+     *
+     * <p>A ready replica that is not in the list catches up with another complete replica. If the last complete replicas of a partition have
+     * had files and none lists them, the partition does not start empty. It waits until the files return, or for an unclean election.
+     *
+     * <p>Muster calls {@link io.muster.agent.Workload#drop} for the orphans in the list, which were moved or deleted while this broker was
+     * down. It only logs those that the metadata may not know about: after a restore, or if the directory was used with another
+     * {@code log.dir}. It also keeps those of a resource that has a partition without a leader.
      *
      * @throws IllegalArgumentException if a partition has a number that no resource can have
      * @since 0.4.0
      */
     public synchronized DataDirectory storedExactly(Collection<Partition> partitions) {
         for (Partition partition : partitions) {
+            Objects.requireNonNull(partition.resource(), "the resource name of a stored partition");
             if (partition.number() < 0 || partition.number() >= Resource.PARTITIONS_MAX) {
                 throw new IllegalArgumentException("The stored partition " + partition + " has a number outside 0 to "
                         + (Resource.PARTITIONS_MAX - 1) + "; list only partitions that Muster has prepared.");
             }
         }
-        stored(partitions);
-        isComplete = true;
+        stored = List.copyOf(partitions);
+        isDeclared = true;
         return this;
+    }
+
+    synchronized boolean isDeclared() {
+        return isDeclared;
     }
 
     /**
@@ -222,13 +211,21 @@ public final class DataDirectory {
                     OWNER,
                     FILE);
         }
-        return new LocalData(id, stored, isDeclared, owner.equals(logDirId), logId, this::storeLogId, created);
+        return new LocalData(
+                id,
+                stored,
+                isDeclared ? LocalData.Listing.COMPLETE : LocalData.Listing.MISSING,
+                owner.equals(logDirId),
+                logId,
+                this::storeLogId,
+                created,
+                isIntact ? this::markClean : () -> {});
     }
 
     /** Sets or removes {@link #TRACKED} in {@code found}. A record that the last process has not kept lacks the partitions created since. */
     private CreatedFiles trackCreatedFiles(Properties found) {
         boolean wasTracked = found.remove(TRACKED) != null;
-        if (!isComplete) {
+        if (!isDeclared) {
             return CreatedFiles.UNTRACKED;
         }
         Path file = dir.resolve(CREATED_FILE);

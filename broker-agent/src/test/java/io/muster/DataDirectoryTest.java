@@ -79,28 +79,43 @@ class DataDirectoryTest {
 
     @Test
     void partitionsOfAnotherLogDirAreNeverOfferedAsOrphans() {
-        assertThat(DataDirectory.forced(dir).stored(STORED).begin("first").dropsOrphans())
+        assertThat(DataDirectory.forced(dir)
+                        .storedExactly(STORED)
+                        .begin("first")
+                        .dropsOrphans())
                 .isTrue();
 
-        assertThat(DataDirectory.forced(dir).stored(STORED).begin("second").dropsOrphans())
+        assertThat(DataDirectory.forced(dir)
+                        .storedExactly(STORED)
+                        .begin("second")
+                        .dropsOrphans())
                 .isFalse();
         DataDirectory.forced(dir).reportLoss();
-        assertThat(DataDirectory.forced(dir).stored(STORED).begin("second").dropsOrphans())
+        assertThat(DataDirectory.forced(dir)
+                        .storedExactly(STORED)
+                        .begin("second")
+                        .dropsOrphans())
                 .isFalse();
     }
 
     @Test
     void aFileWithoutALogIdGetsOneAndKeepsItUntilTheDirectoryIsDeclaredEmpty() throws IOException {
         Files.writeString(file(), "id=old\nclean=true\nlog.dir.id=log-dir\n");
-        LocalData first = DataDirectory.forced(dir).stored(STORED).begin("log-dir");
+        LocalData first = DataDirectory.forced(dir).storedExactly(STORED).begin("log-dir");
         assertThat(first.logId()).isEmpty();
         first.storeLogId().accept(42);
         assertThat(start(DataDirectory.forced(dir))).isEqualTo("old");
 
         DataDirectory.forced(dir).reportLoss();
-        assertThat(DataDirectory.forced(dir).stored(STORED).begin("other").logId())
+        assertThat(DataDirectory.forced(dir)
+                        .storedExactly(STORED)
+                        .begin("other")
+                        .logId())
                 .hasValue(42);
-        assertThat(DataDirectory.forced(dir).stored(List.of()).begin("other").logId())
+        assertThat(DataDirectory.forced(dir)
+                        .storedExactly(List.of())
+                        .begin("other")
+                        .logId())
                 .isEmpty();
     }
 
@@ -200,8 +215,8 @@ class DataDirectoryTest {
     @Test
     void aProcessWithoutTheDeclarationOutdatesTheRecord() {
         run(files -> files.reset(List.of()));
-        LocalData partial = DataDirectory.forced(dir).stored(STORED).begin("log-dir");
-        assertThat(partial.createdFiles()).isSameAs(CreatedFiles.UNTRACKED);
+        LocalData unlisted = DataDirectory.forced(dir).begin("log-dir");
+        assertThat(unlisted.createdFiles()).isSameAs(CreatedFiles.UNTRACKED);
 
         assertRecordIsUnknown();
         assertRecordIsUnknown();

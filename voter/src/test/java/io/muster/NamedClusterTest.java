@@ -140,7 +140,7 @@ class NamedClusterTest implements Workload {
                 .toList();
         Path store = Files.createDirectory(dir.resolve("store"));
         Supplier<Muster> startBroker = () -> join(node(4, count)
-                .data(DataDirectory.forced(store).stored(stored))
+                .data(DataDirectory.forced(store).storedExactly(stored))
                 .resource("orders", ResourceSpec.of(2, 1).durable()));
         List<Muster> voters = startVoters.get();
         Muster broker = startBroker.get();

@@ -127,7 +127,7 @@ class CopyInventoryTest {
         AgentRig rig = register(stopped(new LocalData(
                 "data",
                 List.of(STORED.get(0), new Partition("old", 1, 0)),
-                true,
+                LocalData.Listing.COMPLETE,
                 true,
                 OptionalLong.of(42),
                 id -> {})));
@@ -138,9 +138,10 @@ class CopyInventoryTest {
 
     @Test
     void noCallIsMadeUnlessTheLogIdIsStored() {
-        AgentRig rig = register(stopped(new LocalData("data", STORED, true, true, OptionalLong.empty(), id -> {
-            throw new MusterException(ErrorCode.FAILED_PRECONDITION, "disk full");
-        })));
+        AgentRig rig = register(stopped(
+                new LocalData("data", STORED, LocalData.Listing.COMPLETE, true, OptionalLong.empty(), id -> {
+                    throw new MusterException(ErrorCode.FAILED_PRECONDITION, "disk full");
+                })));
         assertThat(rig.core.failure()).hasMessageContaining("disk full");
         assertThat(rig.calls).isEmpty();
     }
@@ -150,7 +151,7 @@ class CopyInventoryTest {
         AgentRig rig = register(stopped(new LocalData(
                 "data",
                 List.of(STORED.get(0), new Partition("old", 1, 0)),
-                true,
+                LocalData.Listing.COMPLETE,
                 false,
                 OptionalLong.empty(),
                 id -> {})));

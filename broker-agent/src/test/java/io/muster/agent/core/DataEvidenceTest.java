@@ -184,7 +184,13 @@ class DataEvidenceTest {
         OptionalLong logId = hasLogId ? OptionalLong.of(0) : OptionalLong.empty();
         AgentRig rig = new AgentRig(
                 Settings.DEFAULTS,
-                new LocalData("data", List.of(new Partition("gone", 0, 0)), true, false, logId, id -> {}));
+                new LocalData(
+                        "data",
+                        List.of(new Partition("gone", 0, 0)),
+                        LocalData.Listing.COMPLETE,
+                        false,
+                        logId,
+                        id -> {}));
 
         assertThat(rig.active().heartbeats())
                 .filteredOn(Heartbeat::hasCopies)

@@ -4,11 +4,11 @@ import io.muster.agent.Partition;
 import java.util.Collection;
 
 /**
- * Remembers across restarts which partitions have had files in the data directory, if the application declares a complete list. The metadata
+ * Remembers across restarts which partitions have had files in the data directory, if the application lists them. The metadata
  * cannot tell: a new partition has a leader and ready replicas before any {@code prepare}. No method blocks.
  */
 public interface CreatedFiles {
-    /** For an application whose list may be partial, so that an unlisted partition proves nothing. */
+    /** For a process without a list, or without a directory for the record. */
     CreatedFiles UNTRACKED = new CreatedFiles() {
         @Override
         public boolean contains(Partition partition, boolean ifUnknown) {

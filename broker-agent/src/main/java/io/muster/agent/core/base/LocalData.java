@@ -10,41 +10,88 @@ import java.util.function.LongConsumer;
  *
  * @param id changes whenever the data may have lost writes; empty if the application names none
  * @param stored the partitions that it holds
- * @param isDeclared false if the application does not say which partitions it holds
+ * @param listing whether the application has provided {@code stored}
  * @param dropsOrphans whether stored partitions that are no longer assigned to this broker are dropped
  * @param logId the metadata log that the data belongs to; empty if it may join any
  * @param storeLogId persists the id of the first log that is joined, or throws a {@code MusterException}
- * @param createdFiles untracked unless the application declares that {@code stored} is complete
+ * @param createdFiles untracked without a list
+ * @param leaveUnused records that the process ends before it has used the data, so that its end is no unclean stop; may throw a
+ *     {@code MusterException}
  */
 public record LocalData(
         String id,
         List<Partition> stored,
-        boolean isDeclared,
+        Listing listing,
         boolean dropsOrphans,
         OptionalLong logId,
         LongConsumer storeLogId,
-        CreatedFiles createdFiles) {
-    /** Of an application that says nothing about its data. */
-    public static final LocalData UNKNOWN =
-            new LocalData("", List.of(), false, true, OptionalLong.empty(), logId -> {});
+        CreatedFiles createdFiles,
+        Runnable leaveUnused) {
+    /** Of an application that has no data directory. */
+    public static final LocalData UNLISTED =
+            new LocalData("", List.of(), Listing.MISSING, true, OptionalLong.empty(), logId -> {});
+
+    /** Of a process without data that matters: a plain node, a development cluster or a test. */
+    public static final LocalData UNKNOWN = UNLISTED.exempt();
+
+    /** Whether the application lists its stored partitions. */
+    public enum Listing {
+        /** The list has every partition that is stored. */
+        COMPLETE,
+        /** There is no list, so the broker may hold no replica that needs one. */
+        MISSING,
+        /** There is no list, and every replica is assumed to be there. */
+        EXEMPT
+    }
 
     public LocalData {
         stored = List.copyOf(stored);
     }
 
-    /** Without a declaration that the list is complete. */
+    /** Without a directory that records anything but the log id. */
+    public LocalData(
+            String id,
+            List<Partition> stored,
+            Listing listing,
+            boolean dropsOrphans,
+            OptionalLong logId,
+            LongConsumer storeLogId) {
+        this(id, stored, listing, dropsOrphans, logId, storeLogId, CreatedFiles.UNTRACKED, () -> {});
+    }
+
+    /** For the simulator. */
     public LocalData(
             String id,
             List<Partition> stored,
             boolean isDeclared,
             boolean dropsOrphans,
             OptionalLong logId,
-            LongConsumer storeLogId) {
-        this(id, stored, isDeclared, dropsOrphans, logId, storeLogId, CreatedFiles.UNTRACKED);
+            LongConsumer storeLogId,
+            CreatedFiles createdFiles) {
+        this(
+                id,
+                stored,
+                isDeclared ? Listing.COMPLETE : Listing.EXEMPT,
+                dropsOrphans,
+                logId,
+                storeLogId,
+                createdFiles,
+                () -> {});
     }
 
     /** Declared partitions that are not bound to a log. */
     public LocalData(String id, List<Partition> stored) {
-        this(id, stored, true, true, OptionalLong.empty(), logId -> {});
+        this(id, stored, Listing.COMPLETE, true, OptionalLong.empty(), logId -> {});
+    }
+
+    public boolean isDeclared() {
+        return listing == Listing.COMPLETE;
+    }
+
+    /** The same data, in a process that needs no list. */
+    public LocalData exempt() {
+        return isDeclared()
+                ? this
+                : new LocalData(id, stored, Listing.EXEMPT, dropsOrphans, logId, storeLogId, createdFiles, leaveUnused);
     }
 }

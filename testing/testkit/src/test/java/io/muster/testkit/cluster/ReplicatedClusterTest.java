@@ -87,7 +87,7 @@ class ReplicatedClusterTest {
         cluster.set("broker.lease.grace.ms", "120000")
                 .set("broker.endpoints", "replica=somewhere:1")
                 .data(node -> DataDirectory.buffered(dir.resolve("" + node), () -> {})
-                        .stored(stored.getOrDefault(node, List.of())))
+                        .storedExactly(stored.getOrDefault(node, List.of())))
                 .joinAll(node -> Workloads.byResource(Map.of("log", new Work(node))));
         cluster.create("log", ResourceSpec.of(1, replicas).replicated(minReady));
         cluster.await(() -> views.size() == replicas);

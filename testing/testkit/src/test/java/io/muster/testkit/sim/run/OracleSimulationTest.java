@@ -214,8 +214,8 @@ class OracleSimulationTest {
         assertCaught(
                 "20: .* lacks the acknowledged write",
                 mix(STORE, FaultKind.MISSING_PARTITION),
-                declarations(
-                        data -> new LocalData(data.id(), data.stored(), false, true, data.logId(), data.storeLogId())));
+                declarations(data -> new LocalData(
+                        data.id(), data.stored(), LocalData.Listing.EXEMPT, true, data.logId(), data.storeLogId())));
     }
 
     private static void assertCaught(String message, Mix mix, PlantedBugs bug) {
