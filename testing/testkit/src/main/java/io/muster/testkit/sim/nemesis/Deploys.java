@@ -1,7 +1,6 @@
 package io.muster.testkit.sim.nemesis;
 
 import io.muster.agent.Partition;
-import io.muster.metadata.record.Feature;
 import io.muster.metadata.storage.NodeId;
 import io.muster.testkit.sim.node.SimBroker;
 import io.muster.testkit.sim.node.SimCluster;
@@ -53,9 +52,7 @@ final class Deploys {
     }
 
     boolean start() {
-        if (isRunning
-                || !Feature.APPLICATION_VERSIONS.isIn(
-                        cluster.invariants().image().formatLevel())) {
+        if (isRunning) {
             return false;
         }
         isRunning = true;

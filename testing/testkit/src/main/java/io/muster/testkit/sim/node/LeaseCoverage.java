@@ -35,7 +35,7 @@ final class LeaseCoverage {
 
     void checkIfDue() {
         long nowNs = cluster.queue().nowNs();
-        if (nowNs < nextNs || !cluster.hasMajorityLeases()) {
+        if (nowNs < nextNs || !cluster.invariants().image().leases().areRenewedByMajority()) {
             return;
         }
         nextNs = nowNs + INTERVAL_NS;

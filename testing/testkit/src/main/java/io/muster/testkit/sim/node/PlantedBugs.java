@@ -77,19 +77,6 @@ public interface PlantedBugs extends QuorumBugs, WorkBugs {
         return true;
     }
 
-    /** A controller answers a heartbeat immediately, without a confirming write. */
-    default boolean answersWithoutBarrier() {
-        return false;
-    }
-
-    /**
-     * How long a controller still confirms heartbeats from its own state after another one was elected, as with
-     * linearizable reads under a leader lease; nanoseconds, negative for never.
-     */
-    default long confirmsByReadForNs() {
-        return -1;
-    }
-
     /** A controller answers a request after the decision instead of after the commit. */
     default boolean acknowledgesBeforeCommit() {
         return false;
@@ -105,11 +92,6 @@ public interface PlantedBugs extends QuorumBugs, WorkBugs {
         return false;
     }
 
-    /** How far in the past a new controller assumes its activation to be, nanoseconds. */
-    default long activationLagNs() {
-        return 0;
-    }
-
     /** An owner's clock stops while its machine sleeps. */
     default boolean leasesOutliveSleep() {
         return false;
@@ -117,11 +99,6 @@ public interface PlantedBugs extends QuorumBugs, WorkBugs {
 
     /** A new process on a directory replaces the last one at once, even if that one still owns partitions. */
     default boolean sameDirectoryTakesOver() {
-        return false;
-    }
-
-    /** A new controller considers only its own configuration when it waits for old leases to end. */
-    default boolean forgetsLongerTimeouts() {
         return false;
     }
 

@@ -263,11 +263,6 @@ public final class SimCluster {
                 : voter.unit().observe(voter.image()).recentFailures();
     }
 
-    /** False while the controller renews the leases. */
-    public boolean hasMajorityLeases() {
-        return invariants().image().leases().areRenewedByMajority();
-    }
-
     /** Brokers with a running process. */
     public TreeSet<Integer> liveBrokers() {
         return nodes.liveBrokers();
@@ -323,7 +318,7 @@ public final class SimCluster {
 
             machine.disk().believe();
             Settings own = node.settings == null ? settings.common() : node.settings;
-            // Only the first log of a run is that of an earlier release.
+            // Only the first log of a run is that of the previous release.
             int level = invariants().batches() == 0 ? settings.firstLevel(features()) : LogCodec.NEWEST_LEVEL;
             SimVoter voter = new SimVoter(
                     shared,

@@ -99,10 +99,7 @@ final class SimDecisions {
             boolean isRegistered = image.broker(node.brokerId)
                     .filter(broker -> broker.incarnation().equals(node.machine().incarnation()))
                     .isPresent();
-            if (image.leases().areRenewedByMajority()
-                    && isRegistered
-                    && node.broker != null
-                    && !node.broker.core().hasLease()) {
+            if (isRegistered && node.broker != null && !node.broker.core().hasLease()) {
                 brokers.add(node.brokerId);
             }
         }

@@ -1,15 +1,11 @@
 package io.muster.testkit.sim.node;
 
-import io.muster.config.BrokerKeys;
 import io.muster.controller.decide.membership.FenceBroker;
 import io.muster.controller.liveness.SessionEnd;
 import io.muster.controller.session.BrokerSession;
 import io.muster.controller.session.SessionPeer;
-import io.muster.log.v1.BrokerState;
 import io.muster.log.v1.CauseKind;
 import io.muster.rpc.v1.ConnectionPath;
-import io.muster.rpc.v1.Heartbeat;
-import io.muster.rpc.v1.LeaseRenewal;
 import io.muster.rpc.v1.Registration;
 import io.muster.rpc.v1.SessionDown;
 import io.muster.rpc.v1.SessionUp;
@@ -20,7 +16,6 @@ import java.util.function.Consumer;
 /** Connects a broker with the real session code of a controller, as the gRPC service does. */
 final class SimSession implements SessionPeer {
     private final PlantedBugs bugs;
-    private final long leaseMs;
     private final SimVoter voter;
     private final Channel channel;
     private final Consumer<SessionDown> toBroker;
@@ -30,7 +25,6 @@ final class SimSession implements SessionPeer {
 
     SimSession(Shared shared, SimVoter voter, Channel channel, Consumer<SessionDown> toBroker) {
         this.bugs = shared.bugs();
-        this.leaseMs = shared.settings().common().get(BrokerKeys.LEASE_MS);
         this.voter = voter;
         this.channel = channel;
         this.toBroker = toBroker;
@@ -55,9 +49,6 @@ final class SimSession implements SessionPeer {
         }
         voter.messageSentNs = sentNs;
         session.onMessage(arrived, voter.nowNs());
-        if (arrived.hasHeartbeat() && voter.unit().isActive() && confirmsAtOnce()) {
-            answerAtOnce(arrived.getHeartbeat());
-        }
     }
 
     private void displace(Registration next) {
@@ -68,23 +59,6 @@ final class SimSession implements SessionPeer {
                 .ifPresent(last -> voter.unit()
                         .submit(new FenceBroker(
                                 last.id(), last.epoch(), CauseKind.PROOF_OF_DEATH, "a new process has its directory")));
-    }
-
-    private boolean confirmsAtOnce() {
-        return bugs.answersWithoutBarrier() || voter.sinceLastElectionNs() <= bugs.confirmsByReadForNs();
-    }
-
-    private void answerAtOnce(Heartbeat heartbeat) {
-        BrokerState state = voter.liveness().sessions().state(broker);
-        if (state == BrokerState.UNFENCED && !heartbeat.getWantsToStop()) {
-            send(SessionDown.newBuilder()
-                    .setRenewal(LeaseRenewal.newBuilder()
-                            .setSequence(heartbeat.getSequence())
-                            .setLeaseMs(leaseMs)
-                            .setState(state)
-                            .setCommittedOffset(voter.image().nextOffset()))
-                    .build());
-        }
     }
 
     /** The stream was closed. */

@@ -6,7 +6,6 @@ import io.muster.config.Settings;
 import io.muster.controller.runtime.ControllerSettings;
 import io.muster.metadata.image.broker.CodeTags;
 import io.muster.metadata.image.broker.HandledResources;
-import io.muster.metadata.record.Feature;
 import io.muster.metadata.record.LogCodec;
 import io.muster.testkit.sim.work.SimFeature;
 import io.muster.testkit.sim.work.SimFeatures;
@@ -28,7 +27,8 @@ public final class SimSettings {
     /** The optional singletons. Each version has the code of one, so a deploy removes one and adds the other. */
     public static final List<String> JOBS = List.of("even-job", "odd-job");
 
-    private static final int OLDEST_RELEASED_LEVEL = 2;
+    /** The format level of the previous release, at which a cluster stays until it is finalized. */
+    public static final int PREVIOUS_LEVEL = 8;
 
     private final ClusterShape shape;
     private final Settings common;
@@ -104,12 +104,7 @@ public final class SimSettings {
 
     /** The format level at which the cluster is created. */
     int firstLevel(SimFeatures features) {
-        if (features.has(SimFeature.CONTROLLER_LEASES)) {
-            return Feature.MAJORITY_LEASES.level() - 1;
-        }
-        return features.has(SimFeature.EARLIER_LEVEL)
-                ? OLDEST_RELEASED_LEVEL + Math.floorMod(shape.seed() / 6, LogCodec.NEWEST_LEVEL - OLDEST_RELEASED_LEVEL)
-                : LogCodec.NEWEST_LEVEL;
+        return features.has(SimFeature.UNFINALIZED) ? PREVIOUS_LEVEL : LogCodec.NEWEST_LEVEL;
     }
 
     /** A configuration with a shorter or longer session timeout and a matching lease. */

@@ -10,8 +10,6 @@ import io.muster.controller.runtime.ControllerRuntime;
 import io.muster.controller.runtime.ControllerSettings;
 import io.muster.controller.runtime.Environment;
 import io.muster.metadata.image.Applied;
-import io.muster.metadata.image.ImageLoader;
-import io.muster.metadata.image.ImageWriter;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.excerpt.ExcerptTracker;
@@ -67,7 +65,6 @@ public final class SimVoter implements LogListener {
     private boolean loopScheduled;
     private boolean tickScheduled;
     private boolean stalled;
-    private long lagNs;
     /** When the broker sent the session message that this voter is handling, in true time. */
     long messageSentNs;
 
@@ -85,8 +82,7 @@ public final class SimVoter implements LogListener {
         this.quorum = quorum;
         this.process = process;
         this.clock = machine.clock();
-        LongSupplier now = bugs.controllerClock(clock::nowNs);
-        this.nanoClock = () -> now.getAsLong() - lagNs;
+        this.nanoClock = bugs.controllerClock(clock::nowNs);
         this.log = quorum.memory().open(process.node());
         this.poll = new Alarm(process, world.queue(), this::wakeLoop);
         this.tick = new Alarm(process, world.queue(), this::wakeLiveness);
@@ -210,11 +206,6 @@ public final class SimVoter implements LogListener {
         return log.image();
     }
 
-    /** How long ago another voter replaced this one as leader; 0 while it leads. */
-    long sinceLastElectionNs() {
-        return quorum.sinceLastElectionNs(id());
-    }
-
     long nowNs() {
         return nanoClock.getAsLong();
     }
@@ -320,19 +311,9 @@ public final class SimVoter implements LogListener {
     public void onLeading(long epoch, MetadataImage image) {
         world.trace(() -> "voter " + id() + " leads in epoch " + epoch);
         invariants.leads(id(), epoch);
-        lagNs = bugs.activationLagNs();
-        unit.onLeading(epoch, bugs.forgetsLongerTimeouts() ? withoutTimeouts(image) : image);
-        lagNs = 0;
+        unit.onLeading(epoch, image);
         summary.onLeading(epoch, image);
         heartbeats = new Heartbeats(world.queue(), clock);
-    }
-
-    private static MetadataImage withoutTimeouts(MetadataImage image) {
-        ImageLoader loader = new ImageLoader(ImageWriter.header(image).toBuilder()
-                .setLongestSessionTimeoutMs(0)
-                .build());
-        ImageWriter.write(image, loader::add);
-        return loader.finish();
     }
 
     @Override

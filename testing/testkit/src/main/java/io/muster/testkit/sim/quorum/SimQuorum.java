@@ -52,7 +52,6 @@ public final class SimQuorum implements QuorumDriver {
     private long electAtNs = -1;
 
     private int lagging = -1;
-    private long electedAtNs;
     private int slowDisk = -1;
     private long slowDiskMaxNs = 1;
     private int hungDisk = -1;
@@ -106,11 +105,6 @@ public final class SimQuorum implements QuorumDriver {
     /** The voter that leads and can reach a majority, or -1. */
     public int leader() {
         return quorum.isEstablished() && reach.reachesMajority(quorum.leader()) ? quorum.leader() : -1;
-    }
-
-    /** How long ago another voter replaced this one as leader; 0 while it leads. */
-    public long sinceLastElectionNs(int voter) {
-        return quorum.leader() == voter ? 0 : queue.nowNs() - electedAtNs;
     }
 
     /** Elections that lost some of the uncommitted tail. */
@@ -461,7 +455,6 @@ public final class SimQuorum implements QuorumDriver {
         }
         loseForgotten(id);
         quorum.elect(id, kept);
-        electedAtNs = queue.nowNs();
         long term = quorum.term();
         world.trace(() -> "voter " + id + " is elected in term " + term);
         queue.after(appendNs() * 2, () -> {

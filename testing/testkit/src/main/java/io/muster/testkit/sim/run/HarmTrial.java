@@ -6,7 +6,6 @@ import io.muster.config.BrokerKeys;
 import io.muster.controller.decide.operation.StartOperation;
 import io.muster.log.v1.OperationKind;
 import io.muster.metadata.image.PartitionSets;
-import io.muster.metadata.record.Feature;
 import io.muster.rpc.v1.ChangeOptions;
 import io.muster.rpc.v1.StartOperationRequest;
 import io.muster.testkit.sim.node.SimCluster;
@@ -31,8 +30,7 @@ record HarmTrial(SimCluster cluster, Operator operator, SplittableRandom random)
         List<Integer> brokers = List.copyOf(cluster.liveBrokers());
         int subject = brokers.get(random.nextInt(brokers.size()));
         Event event = Event.values()[random.nextInt(Event.values().length)];
-        boolean mayLeave = !cluster.shape().isVoter(subject)
-                && Feature.OWN_LEAVE.isIn(cluster.invariants().image().formatLevel());
+        boolean mayLeave = !cluster.shape().isVoter(subject);
         run(subject, event == Event.LEAVE && !mayLeave ? Event.DRAIN : event);
     }
 

@@ -4,7 +4,6 @@ import static io.muster.testkit.sim.run.GroundTruth.SECOND;
 
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.resource.Resource;
-import io.muster.metadata.record.Feature;
 import io.muster.testkit.sim.nemesis.FaultKind;
 import io.muster.testkit.sim.nemesis.Nemesis;
 import io.muster.testkit.sim.node.SimCluster;
@@ -64,8 +63,6 @@ final class HealingTrial {
         boolean hasData = resources().anyMatch(resource -> resource.stateKind() == StateKind.STATE_DURABLE);
         return switch (incident.needs) {
             case NOTHING -> true;
-            case AUTOMATIC_IDS ->
-                Feature.AUTO_ID.isIn(cluster.invariants().image().formatLevel());
             case DURABLE -> hasData;
             case DECLARED -> hasData && cluster.features().has(SimFeature.STORED_PARTITIONS);
             case REPLICATED -> resources().anyMatch(Resource::isReplicated);

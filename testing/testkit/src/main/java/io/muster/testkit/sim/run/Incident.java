@@ -16,7 +16,7 @@ enum Incident {
     BROKEN_REPLICAS(Needs.NOTHING, 1, 90),
     CRASH_IN_LEAD(Needs.NOTHING, 1, 90),
     /** Every {@code prepare} of a new broker throws or hangs. While moves to it are in progress, another broker is lost. */
-    BAD_NEW_BROKER(Needs.AUTOMATIC_IDS, 0, 70),
+    BAD_NEW_BROKER(Needs.NOTHING, 0, 70),
     FULL_DISK(Needs.DURABLE, 5, 20),
     CORRUPT_REPLICA(Needs.DECLARED, 0, 20),
     LAGGING_FOLLOWER(Needs.REPLICATED, 0, 20),
@@ -32,7 +32,6 @@ enum Incident {
     /** What the cluster must have. */
     enum Needs {
         NOTHING,
-        AUTOMATIC_IDS,
         DURABLE,
         DECLARED,
         REPLICATED

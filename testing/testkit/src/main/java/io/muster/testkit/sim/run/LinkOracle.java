@@ -32,9 +32,6 @@ final class LinkOracle {
     }
 
     void check(ClusterStatus status) {
-        if (!controller.image().leases().areRenewedByMajority()) {
-            return;
-        }
         LivenessSettings settings = controller.unit().settings().liveness();
         List<VoterSeat> seats = controller.unit().log().seats();
         long lastingNs = settings.sessionTimeoutNs() + 2 * GroundTruth.REPORTED_NS;

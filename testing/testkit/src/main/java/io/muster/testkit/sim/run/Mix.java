@@ -57,9 +57,7 @@ record Mix(
             SimFeature.GRACE,
             SimFeature.DECISIONS_IN_PIECES,
             SimFeature.COMBINED_VOTERS,
-            SimFeature.DEDICATED_VOTERS,
-            SimFeature.CONTROLLER_LEASES,
-            SimFeature.MAJORITY_LEASES);
+            SimFeature.DEDICATED_VOTERS);
 
     /** Without incidents. */
     Mix(Set<SimFeature> features, Set<FaultKind> faults, List<List<OperatorCommand>> commands) {
@@ -93,6 +91,7 @@ record Mix(
                 0.55,
                 random);
         features.removeAll(INCIDENTAL);
+        random.longs(2).forEach(unused -> {}); // known seeds depend on the number of draws
         EnumSet<FaultKind> ofDecisions = EnumSet.of(FaultKind.BUSY_LOG, FaultKind.DELAYED_PIECE);
         Set<FaultKind> faults = subset(EnumSet.complementOf(ofDecisions), random.nextDouble(0.1, 0.9), random);
         faults.addAll(required);
@@ -100,11 +99,8 @@ record Mix(
         if (features.contains(SimFeature.AUTOMATIC_IDS)) {
             commands.add(OperatorCommand.ADD_BROKER);
         }
-        if (features.contains(SimFeature.EARLIER_LEVEL) && random.nextBoolean()) {
+        if (features.contains(SimFeature.UNFINALIZED) && random.nextBoolean()) {
             commands.add(OperatorCommand.FINALIZE_LEVEL);
-        }
-        if (features.contains(SimFeature.EARLIER_LEVEL) && random.nextInt(3) == 0) {
-            features.add(SimFeature.CONTROLLER_LEASES);
         }
         if (features.contains(SimFeature.PARKING)) {
             faults.add(FaultKind.CRASH_IN_LEAD);
@@ -126,8 +122,7 @@ record Mix(
         if (random.nextBoolean()) {
             features.add(SimFeature.SLOW_CALLS);
         }
-        // Below level 7 such a broker would get durable data, which then needs an operator.
-        if (random.nextInt(3) == 0 && !features.contains(SimFeature.EARLIER_LEVEL)) {
+        if (random.nextInt(3) == 0) {
             features.add(SimFeature.HANDLED_RESOURCES);
         }
         if (random.nextBoolean()) {

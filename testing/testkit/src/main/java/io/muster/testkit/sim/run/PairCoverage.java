@@ -1,6 +1,8 @@
 package io.muster.testkit.sim.run;
 
+import io.muster.metadata.record.LogCodec;
 import io.muster.testkit.sim.nemesis.FaultKind;
+import io.muster.testkit.sim.node.SimSettings;
 import io.muster.testkit.sim.work.SimFeature;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -19,16 +21,11 @@ public final class PairCoverage {
     private static final List<Enum<?>> ALL = Stream.<Enum<?>[]>of(
                     SimFeature.values(), FaultKind.values(), OperatorCommand.values())
             .flatMap(Arrays::stream)
+            .filter(PairCoverage::canOccur)
             .toList();
     private static final Map<Pair, String> IMPOSSIBLE = Map.of(
             new Pair(label(SimFeature.COMBINED_VOTERS), label(SimFeature.DEDICATED_VOTERS)),
-            "all voters of a simulated cluster have the same roles",
-            new Pair(label(SimFeature.EARLIER_LEVEL), label(SimFeature.HANDLED_RESOURCES)),
-            "below format level 7 a broker gets durable data that it cannot run, which then needs an operator",
-            new Pair(label(SimFeature.CONTROLLER_LEASES), label(SimFeature.HANDLED_RESOURCES)),
-            "the controller renews leases only at an earlier level",
-            new Pair(label(SimFeature.HANDLED_RESOURCES), label(OperatorCommand.FINALIZE_LEVEL)),
-            "only an earlier level can be finalized");
+            "all voters of a simulated cluster have the same roles");
     private static final int PRINTED_MAX = 20;
 
     static final PairCoverage NONE = new PairCoverage(new BitSet());
@@ -48,10 +45,19 @@ public final class PairCoverage {
         this.met = met;
     }
 
+    /** Without a level after that of the previous release, there is nothing to finalize. */
+    private static boolean canOccur(Enum<?> value) {
+        return SimSettings.PREVIOUS_LEVEL < LogCodec.NEWEST_LEVEL
+                || (value != SimFeature.UNFINALIZED && value != OperatorCommand.FINALIZE_LEVEL);
+    }
+
     /** With one more run. */
     PairCoverage with(Set<Enum<?>> occurred) {
         BitSet next = (BitSet) met.clone();
-        int[] indexes = occurred.stream().mapToInt(ALL::indexOf).toArray();
+        int[] indexes = occurred.stream()
+                .filter(PairCoverage::canOccur)
+                .mapToInt(ALL::indexOf)
+                .toArray();
         for (int a : indexes) {
             for (int b : indexes) {
                 next.set(a * ALL.size() + b);

@@ -12,7 +12,6 @@ import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.CodeTags;
 import io.muster.metadata.image.resource.Resource;
-import io.muster.metadata.record.Feature;
 import io.muster.rpc.v1.AlterResourceRequest;
 import io.muster.rpc.v1.ChangeOptions;
 import io.muster.rpc.v1.ChangeReply;
@@ -66,11 +65,9 @@ final class ResourceOrders {
         return cluster.features().has(feature);
     }
 
-    /** Creates the replicated resource, if it is enabled and missing, and the format level allows it. */
+    /** Creates the replicated resource, if it is enabled and missing. */
     void ensureReplicated(MetadataImage image) {
-        if (has(SimFeature.REPLICATED)
-                && Feature.REPLICATION.isIn(image.formatLevel())
-                && image.resource("log").isEmpty()) {
+        if (has(SimFeature.REPLICATED) && image.resource("log").isEmpty()) {
             int replicas = Math.min(cluster.shape().brokers(), random.nextInt(4) == 0 ? 2 : 3);
             CreateResourceRequest.Builder log = request(
                     "log",
@@ -108,8 +105,6 @@ final class ResourceOrders {
         }
         if (has(SimFeature.SERVED_WITHOUT_QUORUM)
                 && (!isDurable || resource.getFailures().getReplicated())
-                && Feature.SERVE_WITHOUT_QUORUM.isIn(
-                        cluster.invariants().image().formatLevel())
                 && random.nextBoolean()) {
             resource.setOwnership(OwnershipMode.TOKEN_FENCED)
                     .getFailuresBuilder()
@@ -289,7 +284,7 @@ final class ResourceOrders {
                                     ? FailurePolicy.newBuilder()
                                             .setMinReady(1 + random.nextInt(altered.replicationFactor()))
                                     : FailurePolicy.newBuilder().setUncleanElection(random.nextBoolean()));
-                case 8 -> request.setFailures(timeouts(image));
+                case 8 -> request.setFailures(timeouts());
                 // The simulated copies of durable partitions do not check tokens.
                 case 9 ->
                     request.setFailures(FailurePolicy.newBuilder()
@@ -398,10 +393,10 @@ final class ResourceOrders {
                 }));
     }
 
-    private FailurePolicy.Builder timeouts(MetadataImage image) {
+    private FailurePolicy.Builder timeouts() {
         int releaseMs = random.nextInt(3) == 0 ? -1 : 1 + random.nextInt(8000);
         FailurePolicy.Builder policy = FailurePolicy.newBuilder().setReleaseTimeoutMs(releaseMs);
-        if (cluster.features().has(SimFeature.SLOW_CALLS) && Feature.CALL_TIMEOUTS.isIn(image.formatLevel())) {
+        if (cluster.features().has(SimFeature.SLOW_CALLS)) {
             policy.setLeadTimeoutMs(releaseMs < 0 ? -1 : 12_000 + 4L * releaseMs)
                     .setPrepareTimeoutMs(releaseMs < 0 ? -1 : 12_000 + 10L * releaseMs);
         }

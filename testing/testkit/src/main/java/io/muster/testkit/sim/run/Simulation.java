@@ -9,6 +9,7 @@ import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.record.LogCodec;
 import io.muster.testkit.invariant.FailureClass;
 import io.muster.testkit.invariant.HandledWork;
 import io.muster.testkit.invariant.ReplicaLimits;
@@ -238,9 +239,10 @@ public final class Simulation {
         awaitReverts();
         ContainmentTrials trials = new ContainmentTrials(cluster, nemesis, random);
         operator.runbook().mayRestartBrokers(false);
-        if (!cluster.hasMajorityLeases() && plan.mix().has(OperatorCommand.FINALIZE_LEVEL)) {
+        if (cluster.invariants().image().formatLevel() < LogCodec.NEWEST_LEVEL
+                && plan.mix().has(OperatorCommand.FINALIZE_LEVEL)) {
             trials.finalizeLevel(operator.orders());
-        } else if (cluster.hasMajorityLeases() && random.nextBoolean()) {
+        } else if (random.nextBoolean()) {
             trials.controlPlaneFault();
         } else if (random.nextBoolean()) {
             trials.bystanders();
@@ -424,8 +426,7 @@ public final class Simulation {
                         + CONVERGE_SECONDS * SECOND; // balancing resumes when a backoff or a suspicion ends
             }
             if (now.nextOffset() != before.nextOffset()
-                    || (cluster.hasMajorityLeases()
-                            && cluster.quorum().memory().committed().size() != entries)) {
+                    || cluster.quorum().memory().committed().size() != entries) {
                 before = now;
                 since = cluster.queue().nowNs();
             }
@@ -462,10 +463,9 @@ public final class Simulation {
         live.remove(victim);
         // If a broker advertises another node's address, refused connections there do not prove its death.
         boolean provable = !dark && node.machine().advertised() == victim;
-        // A session timeout, or no delay with proof of death; plus an election if that restarts the timers.
+        // A session timeout, or no delay with proof of death.
         long patienceMs = (!provable || wasLeader ? cluster.settings().common().get(BrokerKeys.SESSION_TIMEOUT_MS) : 0)
                 + 1000
-                + (wasLeader && !cluster.hasMajorityLeases() ? 2500 : 0)
                 + (cluster.shape().hasSmallPieces() ? led * SMALL_PIECE_MS : 0);
         cluster.runFor(patienceMs * 1_000_000);
         Optional<String> missing = cluster.invariants().notLed(live);

@@ -7,7 +7,6 @@ import io.muster.metadata.image.DataIds;
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
-import io.muster.metadata.record.Feature;
 import io.muster.testkit.invariant.HandledWork;
 import io.muster.testkit.sim.node.SimBroker;
 import io.muster.testkit.sim.node.SimCluster;
@@ -230,17 +229,10 @@ final class Survivors {
         return !state.resource().isReplicated()
                 && lastComplete(state)
                         .filter(copy -> cluster.node(copy.broker()).runs())
-                        .allMatch(copy -> isMarkedMissing(state, copy.broker()))
+                        .allMatch(copy -> state.isMissing(copy.broker()))
                 && cluster.data().files().isOmitted(SimData.name(state))
                 && Arrays.stream(state.replicas())
                         .anyMatch(id -> !cluster.node(id).runs() || (!state.isMissing(id) && isPrepared(state, id)));
-    }
-
-    /** Below format level 7, the log has no mask for this and uses the partition's target. */
-    private boolean isMarkedMissing(PartitionState state, int id) {
-        return Feature.MISSING_FILES.isIn(image().formatLevel())
-                ? state.isMissing(id)
-                : state.target() == id && !state.isReady(id) && !state.isHandingOver();
     }
 
     /** Such a replica reports no position. Its broker runs, so the data oracle forbids discarding its writes. */
@@ -254,17 +246,8 @@ final class Survivors {
     /** True if the election after an unclean stop may wait for a while, because a replica that was not ready cannot report its position. */
     boolean lacksStaleReplica(PartitionState state) {
         return state.resource().isReplicated()
-                && (healthyCopies(state) == 0 || looksUnclean(state))
+                && healthyCopies(state) == 0
                 && !Arrays.stream(state.replicas()).allMatch(id -> isHealthy(state, id));
-    }
-
-    /** Below format level 7, the log cannot tell an unlisted copy from one that an earlier unclean stop of its broker has damaged. */
-    private boolean looksUnclean(PartitionState state) {
-        return !Feature.MISSING_FILES.isIn(image().formatLevel())
-                && isMarkedMissing(state, state.target())
-                && image().broker(state.target())
-                        .filter(broker -> DataIds.hasStoppedUncleanly(broker.dataId()))
-                        .isPresent();
     }
 
     private boolean isBack(PartitionState state, Copy copy) {

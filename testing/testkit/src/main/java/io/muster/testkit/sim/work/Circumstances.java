@@ -6,7 +6,6 @@ import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
-import io.muster.metadata.record.Feature;
 import io.muster.rpc.v1.AlterResourceRequest;
 import io.muster.rpc.v1.ElectLeaderRequest;
 import io.muster.rpc.v1.ReassignPartitionRequest;
@@ -32,20 +31,12 @@ public record Circumstances(@Nullable Message request, Set<Integer> silent) {
                 && !Generation.isUnconfirmed(before, applied.offset())
                 && !before.isComplete(after.leader())
                 && Arrays.stream(before.readyBrokers()).noneMatch(after::isReady)
-                && (wasLastComplete(before, after.leader()) || mayBeUnclean(applied, after));
+                && (before.isMissing(after.leader()) || isUnclean(applied, after));
     }
 
-    /** Below format level 7 the target records it, and that mark outlasts a new level. */
-    private static boolean wasLastComplete(PartitionState state, int broker) {
-        return state.isMissing(broker) || (state.target() == broker && !state.isHandingOver());
-    }
-
-    /** Below format level 7, the log does not record it. */
-    private static boolean mayBeUnclean(Applied applied, PartitionState state) {
-        return !Feature.ELECTION_RECORDS.isIn(applied.before().formatLevel())
-                || applied.batch().getRecordsList().stream()
-                        .anyMatch(record ->
-                                record.getUncleanElection().getSlotsList().contains(state.slot()));
+    private static boolean isUnclean(Applied applied, PartitionState state) {
+        return applied.batch().getRecordsList().stream()
+                .anyMatch(record -> record.getUncleanElection().getSlotsList().contains(state.slot()));
     }
 
     /** True if an operator has explicitly accepted that this change of a partition loses writes. */
@@ -55,7 +46,7 @@ public record Circumstances(@Nullable Message request, Set<Integer> silent) {
             return isRequested;
         }
         return isElectionWithoutReady(applied, before, after)
-                && mayBeUnclean(applied, after)
+                && isUnclean(applied, after)
                 && (isRequested
                         || after.resource().policy().failures().getUncleanElection()
                         || Arrays.stream(before.replicas())

@@ -15,7 +15,6 @@ import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.resource.Resource;
-import io.muster.metadata.record.Feature;
 import io.muster.rpc.v1.CheckpointSave;
 import io.muster.testkit.invariant.Invariants;
 import io.muster.testkit.sim.world.SimProcess;
@@ -140,7 +139,7 @@ public final class SimCheckpoints {
         isSaving = false;
     }
 
-    /** A controller may reject a save below format level 8, and a first or larger value if its quota is full. */
+    /** A controller may reject a first or larger value if its quota is full. */
     public void deciding(SaveCheckpoints command, MetadataImage image, MetadataQuota quota) {
         if (!isEnabled()) {
             return;
@@ -154,7 +153,7 @@ public final class SimCheckpoints {
                 // The simulated quota is either unlimited or exhausted.
                 boolean lacksSpace =
                         image.sizeBytes() >= quota.bytes() && row.getValue().size() > storedBytes;
-                if (lacksSpace || !Feature.CHECKPOINTS.isIn(image.formatLevel())) {
+                if (lacksSpace) {
                     Save save = saves.get(numberOf(row.getValue()));
                     rejectable.merge(save.owner, save.number, Math::max);
                 }

@@ -15,7 +15,6 @@ import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.resource.Resource;
-import io.muster.metadata.record.Feature;
 import io.muster.testkit.invariant.Invariants;
 import io.muster.testkit.sim.world.SimDisk;
 import io.muster.testkit.sim.world.SimMachine;
@@ -284,28 +283,24 @@ public final class SimData {
         forEachWrittenCopy((partition, id) -> {
             if (image.partition(partition.resourceId(), partition.number()).isEmpty()
                     && !awaitsPrepare.test(partition, id)) {
-                keep(image, partition, id);
+                keep(partition, id);
             }
         });
     }
 
     /** Only an inventory keeps a copy, and only one that its broker declares. */
-    private void keep(MetadataImage image, Partition partition, int broker) {
-        if (Feature.FORGOTTEN_COPIES.isIn(image.formatLevel())
-                && files.isDeclared(partition, broker)
-                && !cloned.contains(broker)) {
+    private void keep(Partition partition, int broker) {
+        if (files.isDeclared(partition, broker) && !cloned.contains(broker)) {
             lostHistory.add(broker, partition);
         }
     }
 
-    /** The voters are about to start with an empty log. Only a log id or a data directory tells the brokers that it is another one. */
+    /** The voters are about to start with an empty log. */
     public void reformatted() {
         beforeReformat = Set.copyOf(all.keySet());
         lostHistory.clear();
-        boolean isBound =
-                features.has(SimFeature.DATA_IDS) || invariants.image().logId() != 0;
         forEachWrittenCopy((partition, id) -> {
-            if (isBound && !cloned.contains(id) && files.isAssumed(partition, id)) {
+            if (!cloned.contains(id) && files.isAssumed(partition, id)) {
                 lostHistory.add(id, partition);
             }
         });
@@ -319,9 +314,7 @@ public final class SimData {
 
     /** The cluster has been idle for a while. */
     public void idle() {
-        if (Feature.MISSING_FILES.isIn(invariants.image().formatLevel())) {
-            logs.expectRecorded();
-        }
+        logs.expectRecorded();
     }
 
     void checkUntouched(int machine, Partition partition, String verb) {
@@ -417,7 +410,7 @@ public final class SimData {
                         .filter(broker -> broker.inventory().getGeneration() == Generation.of(image.nextOffset()))
                         .isEmpty();
         invariants.judge(22, better.stream().allMatch(isAway::test), () -> staleElection(after, better));
-        better.forEach(id -> keep(image, partition, id));
+        better.forEach(id -> keep(partition, id));
         giveUp(after, applied.offset());
     }
 

@@ -34,8 +34,8 @@ public enum SimFeature {
     AUTOMATIC_IDS,
     /** The controller has forgotten a stopped broker. */
     FORGOTTEN_BROKERS,
-    /** A partition was granted at an earlier format level. */
-    EARLIER_LEVEL,
+    /** A partition was granted before the newest format level was finalized. */
+    UNFINALIZED,
     /** A broker has suspended its partitions for a grace period. */
     GRACE,
     /** A partition was parked. */
@@ -48,10 +48,6 @@ public enum SimFeature {
     COMBINED_VOTERS,
     /** A partition was granted in a cluster whose voters are not brokers. */
     DEDICATED_VOTERS,
-    /** A partition was granted while the controller renewed the leases. If enabled, the log starts at the last such format level. */
-    CONTROLLER_LEASES,
-    /** A partition was granted while the voters renewed the leases. */
-    MAJORITY_LEASES,
     /** A new stateless replica became ready without a call of {@code prepare}. */
     SKIPPED_PREPARE,
     /** A healthy call or guarded action has taken over a second; see {@link SlowCalls}. */

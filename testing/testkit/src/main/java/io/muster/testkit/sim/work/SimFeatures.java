@@ -84,7 +84,6 @@ public final class SimFeatures {
                         .filter(broker -> !broker.rack().isEmpty())
                         .isPresent(),
                 SimFeature.RACKS);
-        useIf(image.formatLevel() < LogCodec.NEWEST_LEVEL, SimFeature.EARLIER_LEVEL);
-        use(image.leases().areRenewedByMajority() ? SimFeature.MAJORITY_LEASES : SimFeature.CONTROLLER_LEASES);
+        useIf(image.formatLevel() < LogCodec.NEWEST_LEVEL, SimFeature.UNFINALIZED);
     }
 }

@@ -124,24 +124,26 @@ final class DecisionBugs {
         @Override
         @SuppressWarnings("unchecked")
         public <R> Decision<R> decide(Command<R> command, MetadataImage image, DecisionContext context) {
-            Decision<R> decision = command.decide(image, context);
-            Command<?> rest = decision.rest();
-            if (rest instanceof LeaseOver over) {
-                rest = new LeaseOver(asWithheld(over.lease()), over.reason(), over.byProof());
-            } else if (rest instanceof FenceBroker fence && fence.lease() != null) {
-                rest = new FenceBroker(
+            Command<?> trusting = command;
+            if (command instanceof LeaseOver over) {
+                trusting = new LeaseOver(asOf(image, over.lease()), over.reason(), over.byProof());
+            } else if (command instanceof FenceBroker fence && fence.lease() != null) {
+                trusting = new FenceBroker(
                         fence.id(),
                         fence.epoch(),
                         fence.kind(),
                         fence.reason(),
                         fence.flapping(),
-                        asWithheld(fence.lease()));
+                        asOf(image, fence.lease()));
             }
-            return new Decision<>(decision.cause(), decision.records(), decision.reply(), (Command<R>) rest);
+            return ((Command<R>) trusting).decide(image, context);
         }
 
-        private ExpiredLease asWithheld(ExpiredLease lease) {
-            return new ExpiredLease(lease.broker(), lease.epoch(), true, 0);
+        private ExpiredLease asOf(MetadataImage image, ExpiredLease lease) {
+            return image.broker(lease.broker())
+                    .filter(broker -> broker.epoch() == lease.epoch())
+                    .map(broker -> ExpiredLease.of(broker, image))
+                    .orElse(lease);
         }
     };
 

@@ -15,8 +15,10 @@ import io.muster.rpc.v1.VoterSet;
 import io.muster.testkit.sim.node.PlantedBugs;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
+import java.util.stream.StreamSupport;
 
 /** Planted bugs in the rules of ADR 12. */
 final class LeaseBugs {
@@ -34,23 +36,12 @@ final class LeaseBugs {
     static final PlantedBugs IGNORES_OFFSET = promising(
             promise -> promise.setAppliedOffset(Generation.firstOffset(Generation.of(promise.getAppliedOffset()))));
 
-    /** The same bug in the controller's renewals. */
-    static final PlantedBugs IGNORES_COMMITTED_OFFSET = new PlantedBugs() {
-        @Override
-        public SessionDown down(SessionDown message) {
-            return message.hasRenewal()
-                    ? SessionDown.newBuilder()
-                            .setRenewal(message.getRenewal().toBuilder().clearCommittedOffset())
-                            .build()
-                    : message;
-        }
-    };
+    static final PlantedBugs AWAITS_A_LATER_OFFSET =
+            promising(promise -> promise.setAppliedOffset(promise.getAppliedOffset() + 1));
 
     static final PlantedBugs IGNORES_REPORTED_PROMISES = reporting(BrokerPromise.Builder::clearPromiseLeftMs);
     static final PlantedBugs RESTART_FORGETS_PROMISES =
             reporting(row -> row.hasSilenceMs() ? row : row.clearPromiseLeftMs());
-    static final PlantedBugs SWITCH_ASSUMES_NO_PROMISE =
-            reporting(row -> row.hasLeaseAgeMs() ? row : row.clearPromiseLeftMs());
 
     static final PlantedBugs VOTER_CHANGE_ASSUMES_NO_PROMISE = viewing(view -> copy(view, view.voterSets(), 0));
     static final PlantedBugs OMITS_UNAPPLIED_VOTER_SETS =
@@ -94,12 +85,24 @@ final class LeaseBugs {
                 }));
     }
 
+    /** No voter promises while a release is outstanding, so a slow one costs leases. */
+    static PlantedBugs withholdsDuringReleases() {
+        AtomicBoolean isReleasing = new AtomicBoolean();
+        return new Combined(
+                viewing(view -> {
+                    MetadataImage image = view.image();
+                    isReleasing.set(StreamSupport.stream(image.brokers().spliterator(), false)
+                            .anyMatch(broker -> image.work(broker.id()).releasingCount() > 0));
+                    return view;
+                }),
+                promising(promise -> isReleasing.get() ? promise.clearLeaseMs() : promise));
+    }
+
     /** Breaks rules 4 to 8 and the drift margin. */
     static PlantedBugs all() {
         return new Combined(
                 countsReportsWithoutWithdrawal(),
                 RESTART_FORGETS_PROMISES,
-                SWITCH_ASSUMES_NO_PROMISE,
                 MINORITY_COUNTS,
                 LEASE_OUTLASTS_PROMISE,
                 IGNORES_OFFSET,

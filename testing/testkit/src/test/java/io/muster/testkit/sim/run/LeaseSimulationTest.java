@@ -10,7 +10,6 @@ import io.muster.testkit.sim.nemesis.Nemesis;
 import io.muster.testkit.sim.node.ClusterShape;
 import io.muster.testkit.sim.node.PlantedBugs;
 import io.muster.testkit.sim.node.SimCluster;
-import io.muster.testkit.sim.work.SimFeature;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -18,7 +17,7 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** The cases of ADR 12 that random faults rarely arrange. A planted bug or the earlier protocol shows that a case can fail. */
+/** The cases of ADR 12 that random faults rarely arrange. A planted bug shows that a case can fail. */
 class LeaseSimulationTest {
     private static final long MS = 1_000_000;
     private static final long SECOND = 1000 * MS;
@@ -32,10 +31,9 @@ class LeaseSimulationTest {
         final List<Integer> followers;
         final int broker;
 
-        Scene(int voters, PlantedBugs bugs, SimFeature... features) {
+        Scene(int voters, PlantedBugs bugs) {
             SplittableRandom random = new SplittableRandom(1);
-            cluster = new SimCluster(
-                    new ClusterShape(1, voters, 6, false, 500, 300_000), Set.of(features), bugs, null, null);
+            cluster = new SimCluster(new ClusterShape(1, voters, 6, false, 500, 300_000), Set.of(), bugs, null, null);
             cluster.world().network().slow(0, 1);
             operator = new Operator(cluster, random);
             trials = new ContainmentTrials(cluster, new Nemesis(cluster, Set.of(), 1, random), random);
@@ -94,27 +92,12 @@ class LeaseSimulationTest {
         void isolateBroker() {
             cut(broker, cluster.voterIds());
         }
-
-        void finalizeLevel() {
-            for (int attempt = 0; attempt < 10 && !cluster.hasMajorityLeases(); attempt++) {
-                operator.orders().finalizeLevel(cluster.invariants().image());
-                cluster.runFor(50 * MS);
-            }
-            assertThat(cluster.hasMajorityLeases()).isTrue();
-        }
     }
 
-    private static void hasTwoOwnersOnlyWith(
-            PlantedBugs bug, int voters, Consumer<Scene> steps, SimFeature... features) {
-        steps.accept(new Scene(voters, PlantedBugs.NONE, features));
-        Scene faulty = new Scene(voters, LeaseBugs.withoutCoverageCheck(bug), features);
+    private static void hasTwoOwnersOnlyWith(PlantedBugs bug, int voters, Consumer<Scene> steps) {
+        steps.accept(new Scene(voters, PlantedBugs.NONE));
+        Scene faulty = new Scene(voters, LeaseBugs.withoutCoverageCheck(bug));
         assertThatThrownBy(() -> steps.accept(faulty)).hasMessageContaining("invariant 5");
-    }
-
-    private static void lapsesOnlyWithControllerLeases(Consumer<Scene> fault) {
-        fault.accept(new Scene(3, PlantedBugs.NONE));
-        Scene earlier = new Scene(3, PlantedBugs.NONE, SimFeature.CONTROLLER_LEASES);
-        assertThatThrownBy(() -> fault.accept(earlier)).hasMessageContaining("invariant 18");
     }
 
     @Test
@@ -136,7 +119,6 @@ class LeaseSimulationTest {
             scene.cluster.runFor(3 * SECOND);
         };
         hasTwoOwnersOnlyWith(LeaseBugs.IGNORES_OFFSET, 3, steps);
-        hasTwoOwnersOnlyWith(LeaseBugs.IGNORES_COMMITTED_OFFSET, 3, steps, SimFeature.CONTROLLER_LEASES);
     }
 
     @Test
@@ -162,19 +144,6 @@ class LeaseSimulationTest {
             repair.run();
             scene.cluster.runFor(3 * SECOND);
         });
-    }
-
-    @Test
-    void theVotersAssumeAPromiseAtTheSwitch() {
-        hasTwoOwnersOnlyWith(
-                LeaseBugs.SWITCH_ASSUMES_NO_PROMISE,
-                3,
-                scene -> {
-                    scene.isolateBroker();
-                    scene.finalizeLevel();
-                    scene.reassign();
-                },
-                SimFeature.CONTROLLER_LEASES);
     }
 
     @Test
@@ -207,7 +176,7 @@ class LeaseSimulationTest {
 
     @Test
     void stalledDisksCostNoLease() {
-        lapsesOnlyWithControllerLeases(scene -> scene.trials.stallDisks(20));
+        new Scene(3, PlantedBugs.NONE).trials.stallDisks(20);
     }
 
     @Test
@@ -219,11 +188,10 @@ class LeaseSimulationTest {
 
     @Test
     void aLostControllerCostsNoLeaseHoweverLongTheElectionTakes() {
-        lapsesOnlyWithControllerLeases(scene -> {
-            scene.cluster.quorum().stallDisks(true);
-            scene.cluster.queue().after(4 * SECOND, () -> scene.cluster.quorum().stallDisks(false));
-            scene.trials.isolateController();
-        });
+        Scene scene = new Scene(3, PlantedBugs.NONE);
+        scene.cluster.quorum().stallDisks(true);
+        scene.cluster.queue().after(4 * SECOND, () -> scene.cluster.quorum().stallDisks(false));
+        scene.trials.isolateController();
     }
 
     @Test
@@ -234,10 +202,8 @@ class LeaseSimulationTest {
     }
 
     @Test
-    void theSwitchCostsNoLeaseAndEndsTheIdleWrites() {
-        Scene scene = new Scene(3, PlantedBugs.NONE, SimFeature.CONTROLLER_LEASES);
-        assertThat(entriesWithin(scene.cluster, 2)).isPositive();
-        scene.trials.finalizeLevel(scene.operator.orders());
+    void leasesNeedNoWrites() {
+        Scene scene = new Scene(3, PlantedBugs.NONE);
         scene.cluster.runFor(20 * SECOND);
         assertThat(entriesWithin(scene.cluster, 120)).isZero();
     }
@@ -252,12 +218,11 @@ class LeaseSimulationTest {
     void aZoneThatIsLostWithTheControllerIsReassignedAsFastAsAnother() {
         long limitMs = zoneFailoverMs(false) + 100;
         assertThat(zoneFailoverMs(true)).isLessThanOrEqualTo(limitMs);
-        assertThat(zoneFailoverMs(true, SimFeature.CONTROLLER_LEASES)).isGreaterThan(limitMs);
     }
 
     /** In simulated time. The zone has one voter and two brokers. */
-    private static long zoneFailoverMs(boolean hasController, SimFeature... features) {
-        Scene scene = new Scene(3, PlantedBugs.NONE, features);
+    private static long zoneFailoverMs(boolean hasController) {
+        Scene scene = new Scene(3, PlantedBugs.NONE);
         int voter = hasController ? scene.leader : scene.followers.get(0);
         List.of(voter, scene.broker, scene.broker + 1).forEach(id -> scene.cut(id, scene.cluster.nodeIds()));
         long ms = 0;

@@ -1,7 +1,6 @@
 package io.muster.testkit.sim.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.muster.agent.Ownership;
 import io.muster.controller.liveness.Dialled;
@@ -19,9 +18,7 @@ import io.muster.metadata.record.LogCodec;
 import io.muster.quorum.admission.PeerLog;
 import io.muster.rpc.v1.ConnectionPath;
 import io.muster.rpc.v1.Heartbeat;
-import io.muster.rpc.v1.LeaseRenewal;
 import io.muster.rpc.v1.PartitionRefs;
-import io.muster.rpc.v1.SessionDown;
 import io.muster.rpc.v1.SessionUp;
 import io.muster.testkit.invariant.InvariantBroken;
 import io.muster.testkit.sim.nemesis.FaultKind;
@@ -56,18 +53,6 @@ class MutantSimulationTest {
 
     private static final long MINUTES = 5;
     private static final long SECOND = 1_000_000_000;
-
-    /** The controller treats every broker like one of an earlier version. */
-    private static final PlantedBugs WITHHOLDS_LEASES = new PlantedBugs() {
-        @Override
-        public SessionUp up(SessionUp message) {
-            return message.hasRegister()
-                    ? SessionUp.newBuilder()
-                            .setRegister(message.getRegister().toBuilder().setEnforcesReleaseTimeout(false))
-                            .build()
-                    : message;
-        }
-    };
 
     static Stream<Arguments> mutants() {
         return Stream.of(
@@ -201,42 +186,6 @@ class MutantSimulationTest {
                     }
                 }),
                 mutant(
-                        "a deposed controller confirms by its own state for 1.5 s",
-                        from(4).only(FaultKind.ISOLATION).withControllerLeases(),
-                        new PlantedBugs() {
-                            @Override
-                            public long confirmsByReadForNs() {
-                                return 1_500_000_000;
-                            }
-                        }),
-                mutant(
-                        "work is granted on before the lease is over",
-                        from(6).only(FaultKind.ISOLATION).withControllerLeases(),
-                        new PlantedBugs() {
-                            @Override
-                            public SessionDown down(SessionDown message) {
-                                return withLease(message, 2900);
-                            }
-                        }),
-                mutant(
-                        "a heartbeat is answered before anything confirms it",
-                        from(4).only(FaultKind.ISOLATION).withControllerLeases(),
-                        new PlantedBugs() {
-                            @Override
-                            public boolean answersWithoutBarrier() {
-                                return true;
-                            }
-                        }),
-                mutant(
-                        "leases are longer than the session timeout",
-                        from(1).only(FaultKind.ISOLATION).withControllerLeases(),
-                        new PlantedBugs() {
-                            @Override
-                            public SessionDown down(SessionDown message) {
-                                return withLease(message, 6000);
-                            }
-                        }),
-                mutant(
                         "silence counts as proof of death",
                         from(1).only(FaultKind.ISOLATION, FaultKind.RESET, FaultKind.FAST_RESTART),
                         new WithoutSecondVoter() {
@@ -315,7 +264,7 @@ class MutantSimulationTest {
                                 return new Dialled(met.resolved(), seen);
                             }
                         }),
-                mutant("the controller's clock runs twice as fast", from(1).withControllerLeases(), new PlantedBugs() {
+                mutant("the controller's clock runs twice as fast", from(1), new PlantedBugs() {
                     @Override
                     public LongSupplier controllerClock(LongSupplier clock) {
                         return () -> clock.getAsLong() * 2;
@@ -337,15 +286,6 @@ class MutantSimulationTest {
                             @Override
                             public boolean sameDirectoryTakesOver() {
                                 return true;
-                            }
-                        }),
-                mutant(
-                        "a new controller does not restart the clocks",
-                        from(1).only(FaultKind.ISOLATION).withControllerLeases(),
-                        new PlantedBugs() {
-                            @Override
-                            public long activationLagNs() {
-                                return 4_000_000_000L;
                             }
                         }),
                 mutant(
@@ -577,30 +517,19 @@ class MutantSimulationTest {
                         deciding(DecisionBugs.IGNORES_REPLICA_LIMITS)),
                 Arguments.of(
                         "a late release costs its broker the lease",
-                        from(1).only().withControllerLeases(),
+                        from(1).only(),
                         "invariant 18",
-                        WITHHOLDS_LEASES),
+                        LeaseBugs.withholdsDuringReleases()),
                 Arguments.of(
                         "a lease after a gap waits for a change that never comes",
-                        from(4).only().withControllerLeases(),
+                        from(4).only(),
                         "invariant 19: 5 s",
-                        new PlantedBugs() {
-                            @Override
-                            public SessionDown down(SessionDown message) {
-                                LeaseRenewal.Builder renewal = message.getRenewal().toBuilder();
-                                return message.hasRenewal()
-                                        ? SessionDown.newBuilder()
-                                                .setRenewal(
-                                                        renewal.setCommittedOffset(renewal.getCommittedOffset() + 1))
-                                                .build()
-                                        : message;
-                            }
-                        }),
+                        LeaseBugs.AWAITS_A_LATER_OFFSET),
                 Arguments.of(
                         "the repair after an overload costs leases",
-                        from(4).only().withControllerLeases(),
+                        from(4).only(),
                         "invariant 19",
-                        WITHHOLDS_LEASES));
+                        LeaseBugs.withholdsDuringReleases()));
     }
 
     /** Among all faults, an append that arrives in a later term is rare. */
@@ -625,7 +554,7 @@ class MutantSimulationTest {
     @Test
     void aDelayedPieceThatTrustsAnOldExpiryIsCaught() {
         Mix mix = Mix.of(
-                Set.of(SimFeature.CONTROLLER_LEASES),
+                Set.of(),
                 Set.of(FaultKind.DELAYED_PIECE, FaultKind.ISOLATION, FaultKind.FLAPPING_LINK),
                 Set.of(OperatorCommand.FENCE));
         search(
@@ -638,21 +567,9 @@ class MutantSimulationTest {
 
     /** Random faults rarely combine a controller that has the longer timeout with a cut of its own broker, so this arranges it. */
     @Test
-    void aNewControllerThatWaitsForLeasesByItsOwnSettingsIsCaught() {
-        isolateControllerWithLongerLeases(PlantedBugs.NONE);
-
-        assertThatThrownBy(() -> isolateControllerWithLongerLeases(new PlantedBugs() {
-                    @Override
-                    public boolean forgetsLongerTimeouts() {
-                        return true;
-                    }
-                }))
-                .hasMessageContaining("invariant 5");
-    }
-
-    private static void isolateControllerWithLongerLeases(PlantedBugs bugs) {
-        SimCluster cluster = new SimCluster(
-                new ClusterShape(1, 3, 3, true, 500, 300_000), Set.of(SimFeature.CONTROLLER_LEASES), bugs, null, null);
+    void aNewControllerWaitsForTheLongerLeasesOfItsPredecessor() {
+        SimCluster cluster =
+                new SimCluster(new ClusterShape(1, 3, 3, true, 500, 300_000), Set.of(), PlantedBugs.NONE, null, null);
         cluster.voterIds().forEach(id -> cluster.differ(id, cluster.settings().differing(false)));
         cluster.runFor(10 * SECOND);
         new Operator(cluster, new SplittableRandom(1)).resources().create("orders", 12, 2, false);
@@ -715,15 +632,6 @@ class MutantSimulationTest {
         return new Dialled(met.resolved(), seen);
     }
 
-    private static SessionDown withLease(SessionDown message, long leaseMs) {
-        LeaseRenewal renewal = message.getRenewal();
-        return renewal.getLeaseMs() == 0
-                ? message
-                : SessionDown.newBuilder()
-                        .setRenewal(renewal.toBuilder().setLeaseMs(leaseMs))
-                        .build();
-    }
-
     /** For bugs in the controller's own evidence of a death, which a second voter would mask. */
     private static class WithoutSecondVoter implements PlantedBugs {
         @Override
@@ -742,18 +650,6 @@ class MutantSimulationTest {
                     ofType(OperatorCommand.class, enabled));
             return new Start(
                     seed, next -> new SimPlan(new ClusterShape(next, 3, 5, true, 500, 10_000), mix, 3000, 1000));
-        }
-
-        /** For a bug in the protocol of format level 5. */
-        Start withControllerLeases() {
-            return new Start(seed, next -> {
-                SimPlan plan = plans.apply(next);
-                return new SimPlan(
-                        plan.shape(),
-                        plan.mix().with(SimFeature.CONTROLLER_LEASES),
-                        plan.faultEveryMs(),
-                        plan.requestEveryMs());
-            });
         }
 
         private static <E> Set<E> ofType(Class<E> type, Enum<?>... values) {

@@ -94,9 +94,8 @@ class RelaySimulationTest {
 
     @ParameterizedTest
     @CsvSource({"1, false", "2, false", "3, true", "4, true"})
-    void leasesFromTheControllerSurviveItsDeathWithoutARelay(long seed, boolean isSilent) {
-        SimCluster cluster = form(new ClusterShape(seed, 3, 3, false, 500, 300_000), SimFeature.CONTROLLER_LEASES);
-        assertThat(cluster.invariants().image().leases().areRenewedByMajority()).isFalse();
+    void leasesSurviveTheDeathOfTheController(long seed, boolean isSilent) {
+        SimCluster cluster = form(new ClusterShape(seed, 3, 3, false, 500, 300_000));
         int controller = controller(cluster).id();
         if (isSilent) {
             cluster.nodeIds().forEach(id -> cluster.world().network().cut(controller, id));
@@ -110,9 +109,8 @@ class RelaySimulationTest {
         return form(new ClusterShape(seed, 3, 3, combined, 500, 300_000));
     }
 
-    private static SimCluster form(ClusterShape shape, SimFeature... more) {
-        SimCluster cluster =
-                new SimCluster(shape, EnumSet.of(SimFeature.REPLICATED, more), PlantedBugs.NONE, null, null);
+    private static SimCluster form(ClusterShape shape) {
+        SimCluster cluster = new SimCluster(shape, EnumSet.of(SimFeature.REPLICATED), PlantedBugs.NONE, null, null);
         cluster.runFor(8 * SECOND);
         var unused = controller(cluster)
                 .unit()

@@ -186,7 +186,7 @@ class ScenarioSimulationTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
     void aLeaderWhoseDiskHangsHandsLeadershipOnBeforeALeaseLapses(long seed) {
-        SimCluster cluster = form(seed, Set.of(SimFeature.CONTROLLER_LEASES)).cluster();
+        SimCluster cluster = formed(seed);
         int hung = cluster.quorum().leader();
         cluster.quorum().hangDisk(hung, true);
         cluster.runFor(10 * SECOND);
@@ -200,11 +200,12 @@ class ScenarioSimulationTest {
     /** So that the test above cannot pass for another reason. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2})
-    void aLeaderThatDoesNotLookAfterItsDiskCostsEveryLease(long seed) {
-        SimCluster cluster = form(seed, Set.of(SimFeature.CONTROLLER_LEASES)).cluster();
-        cluster.quorum().hangDisk(cluster.quorum().leader(), false);
+    void aLeaderThatDoesNotMonitorItsDiskStaysTheLeader(long seed) {
+        SimCluster cluster = formed(seed);
+        int hung = cluster.quorum().leader();
+        cluster.quorum().hangDisk(hung, false);
         cluster.runFor(10 * SECOND);
-        assertThat(cluster.trace()).anyMatch(line -> line.contains("LAPSED"));
+        assertThat(cluster.quorum().leader()).isEqualTo(hung);
     }
 
     @ParameterizedTest
