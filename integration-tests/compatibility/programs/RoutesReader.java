@@ -10,14 +10,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
 
-/** Reads routes and describes them as text. LoadedRelease compiles it against each release. */
+/** Reads routes and describes them as text. LoadedRelease compiles it against the last release and against this build. */
 public class RoutesReader {
     public static MusterClient connect(String bootstrap) {
         return MusterClient.connect(bootstrap, Duration.ofSeconds(60));
     }
 
-    public static List<String> describeClient(MusterClient client, int level) throws Exception {
-        return describe(client.routes(), level);
+    public static List<String> describeClient(MusterClient client) {
+        return describe(client.routes());
     }
 
     public static FeedFollower follower() {
@@ -29,8 +29,8 @@ public class RoutesReader {
         return follower.image();
     }
 
-    public static List<String> describeImage(MetadataImage image, int level) throws Exception {
-        List<String> lines = describe(RouteBoard.routesOf(image), level);
+    public static List<String> describeImage(MetadataImage image) {
+        List<String> lines = describe(RouteBoard.routesOf(image));
         for (var resource : image.resources()) {
             for (int p = 0; p < resource.partitions(); p++) {
                 var state = image.partitionAt(resource.slotOf(p));
@@ -40,18 +40,15 @@ public class RoutesReader {
         return lines;
     }
 
-    /** Everything that a client of this format level can ask. */
-    private static List<String> describe(Routes routes, int level) throws Exception {
+    /** Everything that a client of the last release can ask. */
+    private static List<String> describe(Routes routes) {
         List<String> lines = new ArrayList<>(List.of("offset " + routes.offset()));
         routes.members().forEach(member -> lines.add("member " + member.nodeId() + " " + member.state() + " "
                 + member.address() + " " + member.rack() + " " + new TreeMap<>(member.endpoints())));
         for (String name : routes.resources()) {
             for (int p = 0; p < routes.partitionsOf(name); p++) {
                 lines.add(name + "/" + p + " " + routes.leaderOf(name, p).map(l -> l.nodeId() + "@" + l.epoch()));
-                if (level >= 5) {
-                    lines.add(Routes.class.getMethod("isReplicated", String.class).invoke(routes, name) + " "
-                            + Routes.class.getMethod("replicasOf", String.class, int.class).invoke(routes, name, p));
-                }
+                lines.add(routes.isReplicated(name) + " " + routes.replicasOf(name, p));
             }
         }
         return lines;

@@ -15,15 +15,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * The releases, oldest first, built from this repository's history. The result is cached by commit in {@code
- * $XDG_CACHE_HOME/muster-build}, by default below {@code ~/.cache}, so it survives a clean build. Stateless.
+ * Releases, oldest first, built from this repository's history. This build runs beside the {@link #last} one, and must refuse the others. The
+ * result is cached by commit in {@code $XDG_CACHE_HOME/muster-build}, by default below {@code ~/.cache}, so it survives a clean build. Stateless.
  */
 public enum EarlierVersion {
-    LEVEL_2("67b1080afe1d8045a99d549023d3fdd9ce33521f", 2),
-    LEVEL_5("c770419e03510b3594a1277233517fa1f2630031", 5),
-    LEVEL_6("7072b79ba146b115368c95d66bea948c8fc702d0", 6),
-    LEVEL_7("9dc28271928aca53cb9a91e497188a0d847ff45f", 7),
-    LEVEL_8("6c4ffe969926cf4752586c91110f5c9c041755f1", 8);
+    V0_3_0("9dc28271928aca53cb9a91e497188a0d847ff45f", 7),
+    V0_4_0("6c4ffe969926cf4752586c91110f5c9c041755f1", 8),
+    V0_5_0("13cd04c8791e6fe86df1dc3b9f54649b0aff8a3e", 8);
 
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final String NO_HISTORY = "the git history does not contain the earlier release";
@@ -116,10 +114,6 @@ public enum EarlierVersion {
     /** Builds only the distribution's directory, and returns it. The commit's checks ran when it was new. */
     private Path build(Path source, Path log) throws IOException, InterruptedException {
         export(source, log);
-        if (this == LEVEL_2) { // it has no launcher profile
-            replace(source.resolve("pom.xml"), "<arg>-Xplugin:ErrorProne.*</arg>", "<arg>-proc:none</arg>");
-            replace(source.resolve("cli/pom.xml"), "<descriptor>src/assembly/archive.xml</descriptor>", "");
-        }
         // No heap limit: it could be below an initial size in the inherited MAVEN_OPTS.
         Files.writeString(source.resolve(".mvn/jvm.config"), "-XX:TieredStopAtLevel=1\n");
         List<String> maven = List.of(
@@ -130,7 +124,6 @@ public enum EarlierVersion {
                 "-pl",
                 "cli",
                 "-am",
-                "-Dlauncher", // a profile of c770419e
                 "-Dmaven.test.skip",
                 "-Denforcer.skip",
                 "-Dmaven.javadoc.skip",
@@ -144,10 +137,6 @@ public enum EarlierVersion {
                     .findFirst()
                     .orElseThrow(() -> new AssertionError("the build made no distribution; see " + log));
         }
-    }
-
-    private static void replace(Path file, String regex, String replacement) throws IOException {
-        Files.writeString(file, Files.readString(file).replaceAll(regex, replacement));
     }
 
     private static void require(boolean isDone, Path log) throws IOException {

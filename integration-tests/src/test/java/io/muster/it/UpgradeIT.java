@@ -3,7 +3,6 @@ package io.muster.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.client.MusterClient;
-import io.muster.metadata.record.Feature;
 import io.muster.metadata.record.LogCodec;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -11,11 +10,10 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
-/** A live cluster of each release is upgraded node by node, rolled back, and upgraded for good. */
+/** A live cluster of the last release is upgraded node by node, rolled back, and upgraded for good. */
 @Tag("upgrade")
 class UpgradeIT {
     private static final Path NEW = Distribution.home();
@@ -28,10 +26,10 @@ class UpgradeIT {
 
     private int created;
 
-    @ParameterizedTest
-    @EnumSource
+    @Test
     @Tag("trust-14")
-    void aClusterGoesForthAndBackUntilItsLevelIsFinal(EarlierVersion release) throws Exception {
+    void aClusterGoesForthAndBackUntilItsLevelIsFinal() throws Exception {
+        EarlierVersion release = EarlierVersion.last();
         Path old = release.distributionOrSkip();
         int level = release.formatLevel();
         boolean raisesLevel = level < LogCodec.NEWEST_LEVEL;
@@ -45,12 +43,6 @@ class UpgradeIT {
             cluster.awaitThat(
                     "a client of this version follows the earlier voters",
                     () -> client.routes().leaderOf("orders", 11).isPresent());
-            if (!Feature.RELEASE_TIMEOUT.isIn(level)) {
-                assertThat(muster(cluster, "resources", "alter", "orders", "--release-timeout", "1m")
-                                .err())
-                        .as("the earlier controller would store a field that it does not know")
-                        .contains("needs format level 3");
-            }
 
             int leader = cluster.controllerId();
             for (int step = 0; step < 3; step++) {

@@ -11,9 +11,9 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * A committed file with one line for each thing that users rely on. Lines are added and never lost.
+ * A committed file with one line for each thing that users rely on. Regeneration only adds lines.
  *
- * <p>A line "X requires Y" is an obligation of the user, such as an abstract method or a mandatory flag, and has the opposite rule: it
+ * <p>A line "X requires Y" is an obligation of the user, such as a mandatory flag, and has the opposite rule: it
  * may lapse, but a released X gets no new one.
  */
 record Baseline(Path file, boolean rewrite) {
@@ -30,7 +30,10 @@ record Baseline(Path file, boolean rewrite) {
                 .as("A baseline is never regenerated; restore it from version control")
                 .exists();
         Set<String> lines = read(file);
-        failOn(breaks(lines, current), "Incompatible with " + file + ". Keep the released form and deprecate it");
+        failOn(
+                breaks(lines, current),
+                "Incompatible with " + file
+                        + ". Restore the released form, or remove its line and give the upgrade step in the changelog");
         if (rewrite && lines.addAll(current)) {
             Files.write(file, lines);
         }

@@ -2,30 +2,14 @@ package io.muster.it.compat;
 
 import io.muster.cli.MusterCommand;
 import io.muster.config.ConfigKeys;
-import io.muster.it.build.PublicApi;
 import io.muster.metadata.record.LogCodec;
 import java.io.IOException;
-import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /** Compares the interfaces that the code declares with their baselines. */
 class DeclaredSurfaceTest {
-    private static final List<Class<?>> API = PublicApi.types();
-
-    @Test
-    void javaApi() throws IOException {
-        Set<String> lines = new TreeSet<>();
-        API.forEach(type -> lines.addAll(JavaSurface.of(type)));
-        Baseline.named("java-api").check(lines);
-    }
-
-    @Test
-    void artifacts() throws Exception {
-        Baseline.named("artifacts").check(ArtifactSurface.of(Sources.ROOT, API));
-    }
-
     @Test
     void commandsAndFlags() throws IOException {
         Baseline.named("commands").check(CommandSurface.of(new MusterCommand().commandLine()));

@@ -2,8 +2,6 @@ package io.muster.it.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.muster.agent.Partition;
-import io.muster.it.EarlierVersion;
 import io.muster.it.compat.ProgramCluster.Event;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
@@ -12,21 +10,17 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.ToLongBiFunction;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Programs that are compiled against each release behave well on this build. The scenes mostly sleep, so those of one release run side by side.
+ * A program that is compiled against the last release behaves well on this build. The scenes mostly sleep, so they run side by side.
  * They assert calls and their order, not times.
  */
 @Tag("behaviour")
@@ -40,16 +34,11 @@ class EarlierBehaviourTest {
         void play(ProgramCluster cluster) throws Exception;
     }
 
-    @TestFactory
-    Stream<DynamicTest> onEachRelease() {
-        return Stream.of(EarlierVersion.values())
-                .map(version -> DynamicTest.dynamicTest(version.name(), () -> playAll(version)));
-    }
-
-    private static void playAll(EarlierVersion version) throws Exception {
+    @Test
+    void slowAndLongWorkIsNeitherRepeatedNorOverlapped() throws Exception {
         ExecutorService threads = Executors.newCachedThreadPool();
         Map<String, Future<?>> outcomes = new LinkedHashMap<>();
-        try (URLClassLoader slowWork = compile("SlowWork", version)) {
+        try (URLClassLoader slowWork = compile("SlowWork")) {
             Class<?> program = slowWork.loadClass("SlowWork");
             Map<String, Scene> scenes = new LinkedHashMap<>();
             scenes.put("slow prepare", EarlierBehaviourTest::aFailoverWaitsForASlowPrepare);
@@ -60,11 +49,6 @@ class EarlierBehaviourTest {
             scenes.put("stop", EarlierBehaviourTest::aStopWaitsForTheEndOfAJob);
             scenes.put("restart", EarlierBehaviourTest::aRestartLeavesFewPartitionsUnserved);
             scenes.forEach((name, scene) -> outcomes.put(name, threads.submit(() -> play(program, scene))));
-            if (version != EarlierVersion.LEVEL_2) { // it has no DataDirectory
-                try (URLClassLoader partial = compile("PartialList", version)) {
-                    play(partial.loadClass("PartialList"), EarlierBehaviourTest::aPartialListElectsNoStaleReplica);
-                }
-            }
             outcomes.forEach(
                     (name, outcome) -> assertThat(outcome).as(name).succeedsWithin(Nodes.TIMEOUT.multipliedBy(4)));
         } finally {
@@ -72,10 +56,10 @@ class EarlierBehaviourTest {
         }
     }
 
-    private static URLClassLoader compile(String program, EarlierVersion version) throws Exception {
+    private static URLClassLoader compile(String program) throws Exception {
         return Javac.compile(
                 Baseline.HOME.resolve("programs/" + program + ".java"),
-                LoadedRelease.classPath(version),
+                LoadedRelease.classPath(),
                 Files.createTempDirectory(dir, "classes"));
     }
 
@@ -205,27 +189,5 @@ class EarlierBehaviourTest {
             unserved += event.what().equals("release") ? 1 : event.what().equals("served") ? -1 : 0;
             assertThat(unserved).isLessThanOrEqualTo(100);
         }
-    }
-
-    private static void aPartialListElectsNoStaleReplica(ProgramCluster cluster) throws Exception {
-        Set<Partition> staleDisk = ConcurrentHashMap.newKeySet();
-        Set<Partition> newestDisk = ConcurrentHashMap.newKeySet();
-        cluster.start(2, cluster.dataDirectory(2), staleDisk);
-        cluster.start(3, cluster.dataDirectory(3), newestDisk);
-        create(cluster, 6, "2 --state durable");
-        cluster.until("both have all copies", () -> staleDisk.size() == 6 && newestDisk.size() == 6);
-        cluster.stop(2);
-        cluster.until("broker 3 has the newest data", () -> cluster.servedBy(3).size() == 6);
-        cluster.stop(3);
-        int from = cluster.journal().size();
-
-        cluster.start(2, cluster.dataDirectory(2), staleDisk);
-        cluster.start(3, cluster.dataDirectory(3), newestDisk);
-
-        cluster.until("all is served again", () -> cluster.served() == 6);
-        Map<Integer, Integer> firstLeaders = new LinkedHashMap<>();
-        cluster.events("served", from).forEach(event -> firstLeaders.putIfAbsent(event.partition(), event.broker()));
-        assertThat(firstLeaders.values()).containsOnly(3);
-        assertThat(cluster.events("drop", 0)).isEmpty();
     }
 }

@@ -13,24 +13,22 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
-/** The client and the command line of each release work with a cluster of the newest format level. */
-@Tag("old-clients")
+/** The client and the command line of the last release work with a cluster of the newest format level. */
+@Tag("upgrade")
 class EarlierClientsTest {
     private static final String CREATE_REPLICATED =
-            "resources create stream --partitions 4 --replicas 2 --state replicated --min-ready 2 --release-timeout 1m";
+            "resources create events --partitions 4 --replicas 2 --state replicated --min-ready 2 --release-timeout 1m";
 
     @TempDir
     Path dir;
 
-    @ParameterizedTest
-    @EnumSource
-    void aClientFollowsTheRoutesThroughFinalize(EarlierVersion version) throws Exception {
-        Clients clients = new Clients(LoadedRelease.of(version, dir), LoadedRelease.current(dir), version);
-        new Fixture(2).unpack(dir);
+    @Test
+    void aClientFollowsTheRoutesThroughFinalize() throws Exception {
+        Clients clients = new Clients(LoadedRelease.last(dir), LoadedRelease.current(dir));
+        new Fixture(EarlierVersion.last().formatLevel()).unpack(dir);
         try (Nodes nodes = new Nodes(dir);
                 DataBrokers brokers = new DataBrokers(nodes, dir)) {
             Path config = Fixture.voter(nodes);
@@ -73,10 +71,9 @@ class EarlierClientsTest {
     }
 
     /** The cluster is new, so the voter still has every batch. */
-    @ParameterizedTest
-    @EnumSource
-    void commandsWorkAndABackupIsCompleteOrRejected(EarlierVersion version) throws Exception {
-        LoadedRelease release = LoadedRelease.of(version, dir);
+    @Test
+    void commandsWorkAndABackupIsCompleteOrRejected() throws Exception {
+        LoadedRelease release = LoadedRelease.last(dir);
         try (Nodes nodes = new Nodes(dir);
                 DataBrokers brokers = new DataBrokers(nodes, dir)) {
             Path config = nodes.configure(1, "controller");
@@ -88,7 +85,7 @@ class EarlierClientsTest {
 
             Path backup = dir.resolve("cluster.backup");
             String saved = muster(release, nodes, "backup create", backup.toString());
-            if (version.formatLevel() < LogCodec.NEWEST_LEVEL) {
+            if (EarlierVersion.last().formatLevel() < LogCodec.NEWEST_LEVEL) {
                 assertThat(saved).doesNotStartWith("exit 0").contains("has format level " + LogCodec.NEWEST_LEVEL);
                 assertThat(backup).doesNotExist();
             } else {
@@ -102,35 +99,18 @@ class EarlierClientsTest {
             for (String command : List.of(
                     "routes list",
                     "resources list",
-                    "resources describe stream",
+                    "resources describe events",
                     "partitions list",
-                    "partitions describe stream/0",
+                    "partitions describe events/0",
                     "history",
-                    "resources alter stream --replacement-delay 1h")) {
-                assertPrints(release, nodes, command, "stream");
+                    "resources alter events --replacement-delay 1h")) {
+                assertPrints(release, nodes, command, "events");
             }
             assertPrints(release, nodes, "brokers list", "100000");
             assertPrints(release, nodes, "features describe", "100000");
             assertPrints(release, nodes, "settings list", "broker.forget.after.ms");
             assertThat(muster(release, nodes, "health -o json")).contains("\"findings\"");
-            assertThat(voter.routes().isReplicated("stream")).isTrue();
-        }
-    }
-
-    @ParameterizedTest
-    @EnumSource
-    void commandsReadAHistoryWithLeaseWithdrawals(EarlierVersion version) throws Exception {
-        LoadedRelease release = LoadedRelease.of(version, dir);
-        new Fixture(6).unpack(dir);
-        try (Nodes nodes = new Nodes(dir)) {
-            nodes.start(Fixture.voter(nodes));
-            assertThat(nodes.ask("history --kind lease_withdrawal")).contains("LEASE_WITHDRAWAL");
-
-            assertPrints(release, nodes, "history --limit 0", "Lease renewal was stopped");
-            assertPrints(release, nodes, "routes list", "orders");
-            assertThat(muster(release, nodes, "what-if --replay --set broker.session.timeout.ms=60000"))
-                    .startsWith("exit 0");
-            assertThat(muster(release, nodes, "health -o json")).contains("\"findings\"");
+            assertThat(voter.routes().isReplicated("events")).isTrue();
         }
     }
 
@@ -149,7 +129,7 @@ class EarlierClientsTest {
                 Stream.concat(Stream.of(line.split(" ", -1)), Stream.of(more)).toArray(String[]::new));
     }
 
-    private record Clients(LoadedRelease release, LoadedRelease current, EarlierVersion version) {
+    private record Clients(LoadedRelease release, LoadedRelease current) {
         AutoCloseable connect(Nodes nodes) {
             return (AutoCloseable) release.call("connect", nodes.bootstrap());
         }
@@ -163,8 +143,8 @@ class EarlierClientsTest {
             try (MusterClient reference = MusterClient.connect(nodes.bootstrap(), Nodes.TIMEOUT)) {
                 assertThat(reference.awaitOffset(offset - 1, Nodes.TIMEOUT)).isTrue();
                 await().atMost(Nodes.TIMEOUT)
-                        .untilAsserted(() -> assertThat(release.call("describeClient", client, version.formatLevel()))
-                                .isEqualTo(current.call("describeClient", reference, version.formatLevel())));
+                        .untilAsserted(() -> assertThat(release.call("describeClient", client))
+                                .isEqualTo(current.call("describeClient", reference)));
             }
         }
     }

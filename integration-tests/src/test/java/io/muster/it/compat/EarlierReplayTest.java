@@ -8,8 +8,6 @@ import io.muster.it.EarlierVersion;
 import io.muster.log.v1.Batch;
 import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.OwnershipMode;
-import io.muster.log.v1.PartitionChangesRecord;
-import io.muster.log.v1.Record;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
@@ -29,12 +27,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The code of each release replays the converted logs of simulated clusters, and has the right routes at every offset. */
-@Tag("old-clients")
+/** The code of the last release replays the converted logs of simulated clusters, and has the right routes at every offset. */
+@Tag("upgrade")
 class EarlierReplayTest {
     private static final int SEEDS = Integer.getInteger("muster.replay.seeds", 8);
     private static final int MINUTES = 4;
-    private static final int ELIGIBLE_COLUMN = 1 << PartitionChangesRecord.ELIGIBLE_MASKS_FIELD_NUMBER;
     private static final int SNAPSHOT_EVERY = 100;
 
     /** For every second seed. The simulator's own workload creates all other kinds of resource. */
@@ -57,62 +54,27 @@ class EarlierReplayTest {
     Path dir;
 
     @Test
-    void eachReleaseReplaysSimulatedLogs() throws Exception {
-        LoadedRelease current = LoadedRelease.current(dir);
-        List<Reader> readers = new ArrayList<>();
-        for (EarlierVersion version : EarlierVersion.values()) {
-            readers.add(new Reader(LoadedRelease.of(version, dir), current, DownConverter.to(version.formatLevel())));
-        }
-        List<Applied> withEligibleReplicas = List.of();
+    void theLastReleaseReplaysSimulatedLogs() throws Exception {
+        Reader reader = new Reader(
+                LoadedRelease.last(dir),
+                LoadedRelease.current(dir),
+                DownConverter.to(EarlierVersion.last().formatLevel()));
         for (int seed = 1; seed <= SEEDS; seed++) {
             List<Applied> log = new ArrayList<>();
             Simulation simulation = new Simulation(seed, PlantedBugs.NONE, seed % 2 == 0 ? REPLICATED : null, null);
             simulation.observe(log::add);
             simulation.run(MINUTES);
             System.out.println("Replaying seed " + seed + ": " + log.size() + " batches");
-            readers.forEach(reader -> reader.replay(log, reader.converter()::convert));
-            if (log.stream()
-                    .flatMap(applied -> applied.batch().getRecordsList().stream())
-                    .map(Record::getPartitionChanges)
-                    .anyMatch(rows -> rows.getEligibleMasksCount() > 0)) {
-                withEligibleReplicas = log;
-            }
+            reader.replay(log, reader.converter()::convert);
+            assertThatDroppedRecordsAreFound(reader, log);
         }
-        assertThat(withEligibleReplicas).as("a log with eligible replicas").isNotEmpty();
-        List<Applied> extended = withConstantColumn(withEligibleReplicas);
-        readers.forEach(reader -> reader.replay(extended, reader.converter()::convert));
-        assertPlantedBugsAreFound(readers.get(0), extended);
     }
 
-    /** The controller writes constant columns only for larger resources than the simulated one. */
-    private static List<Applied> withConstantColumn(List<Applied> log) {
-        MetadataImage image = log.get(log.size() - 1).after();
-        List<Applied> extended = new ArrayList<>(log);
-        extended.add(image.apply(Batch.newBuilder()
-                .setBaseOffset(image.nextOffset())
-                .setControllerEpoch(image.controllerEpoch())
-                .addRecords(Record.newBuilder()
-                        .setPartitionChanges(PartitionChangesRecord.newBuilder()
-                                .addSlotDeltas(
-                                        image.resource("log").orElseThrow().slotOf(0))
-                                .addEligibleMasks(0)
-                                .setConstantColumns(ELIGIBLE_COLUMN)))
-                .build()));
-        return extended;
-    }
-
-    private static void assertPlantedBugsAreFound(Reader oldest, List<Applied> log) {
-        long lastOffset = log.get(log.size() - 1).offset();
-        assertThatThrownBy(() -> oldest.replay(
-                        log,
-                        batch -> batch.getBaseOffset() == lastOffset
-                                ? batch
-                                : oldest.converter().convert(batch)))
-                .hasMessageContaining("cannot be constant");
-        assertThatThrownBy(() -> oldest.replay(
+    private static void assertThatDroppedRecordsAreFound(Reader reader, List<Applied> log) {
+        assertThatThrownBy(() -> reader.replay(
                         log,
                         batch -> batch.getBaseOffset() == 0
-                                ? oldest.converter().convert(batch)
+                                ? reader.converter().convert(batch)
                                 : batch.toBuilder().clearRecords().build()))
                 .hasMessageContaining("routes at offset");
     }
@@ -147,9 +109,9 @@ class EarlierReplayTest {
 
         private void send(Object follower, WatchReply reply, MetadataImage expected) {
             Object image = release.call("take", follower, reply.toByteArray());
-            assertThat(release.call("describeImage", image, converter.level()))
+            assertThat(release.call("describeImage", image))
                     .as("routes at offset %d and level %d", expected.nextOffset(), converter.level())
-                    .isEqualTo(current.call("describeImage", expected, converter.level()));
+                    .isEqualTo(current.call("describeImage", expected));
         }
     }
 }

@@ -41,12 +41,12 @@ record LoadedRelease(ClassLoader loader) {
     }
 
     /** Skips the running test if the release is not available. */
-    static LoadedRelease of(EarlierVersion version, Path dir) throws IOException, InterruptedException {
+    static LoadedRelease last(Path dir) throws IOException, InterruptedException {
         Path classes = Files.createTempDirectory(dir, "classes");
-        Javac.compile(READER, classPath(version), classes).close();
+        Javac.compile(READER, classPath(), classes).close();
         Files.writeString(classes.resolve("logback-test.xml"), LOGGING.formatted(feedLog(dir)));
         List<URL> urls = new ArrayList<>(List.of(classes.toUri().toURL()));
-        for (Path jar : jars(version)) {
+        for (Path jar : jars()) {
             urls.add(jar.toUri().toURL());
         }
         var loader = new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
@@ -54,12 +54,13 @@ record LoadedRelease(ClassLoader loader) {
         return new LoadedRelease(loader);
     }
 
-    static String classPath(EarlierVersion version) throws IOException, InterruptedException {
-        return jars(version).stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator));
+    static String classPath() throws IOException, InterruptedException {
+        return jars().stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator));
     }
 
-    private static List<Path> jars(EarlierVersion version) throws IOException, InterruptedException {
-        try (Stream<Path> files = Files.list(version.distributionOrSkip().resolve("lib"))) {
+    private static List<Path> jars() throws IOException, InterruptedException {
+        try (Stream<Path> files =
+                Files.list(EarlierVersion.last().distributionOrSkip().resolve("lib"))) {
             return files.filter(file -> file.toString().endsWith(".jar"))
                     .sorted()
                     .toList();

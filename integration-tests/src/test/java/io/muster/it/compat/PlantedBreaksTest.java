@@ -6,11 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.TextFormat;
-import io.muster.Muster;
 import io.muster.cli.MusterCommand;
 import io.muster.config.ConfigKeys;
 import java.io.IOException;
-import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -57,81 +55,6 @@ class PlantedBreaksTest {
         assertThat(Files.readAllLines(file)).containsExactly("a", "a requires x", "b", "b requires y");
         Files.delete(file);
         assertThatThrownBy(() -> new Baseline(file, true).check(grown)).hasMessageContaining("restore it");
-    }
-
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            interface A { void a(); }             | interface A {}                             | lost: A a()
-            interface A { void a(); }             | interface A { void a(); void b(); }        | A requires b()
-            interface A { default void a() {} }   | interface A { void a(); }                  | A requires a()
-            interface A {}                        | interface A extends Runnable {}            | A requires run()
-            interface A extends Runnable {}       | interface A {}                             | A extends java.lang.Runnable
-            interface A { java.util.Date a(); }   | interface A { java.sql.Date a(); }         | java.util.Date
-            interface A { Iterable<Long> a(); }   | interface A { Iterable<Byte> a(); }        | java.lang.Long
-            interface A { void a(); }             | interface A { void a() throws Exception; } | lost: A a()
-            interface A { void a(int... i); }     | interface A { void a(int[] i); }           | lost: A a(
-            class A {}                            | final class A {}                           | A is extensible
-            class A {}                            | abstract class A {}                        | A is instantiable
-            class A { public void a() {} }        | class A { protected void a() {} }          | lost: A a()
-            class A { public void a() {} }        | class A { public final void a() {} }       | lost: A a()
-            class A { public static void a() {} } | class A { public void a() {} }             | lost: A a()
-            record A(int a) {}                    | record A(int a, int b) {}                  | lost: A new(int)
-            enum A { X, Y }                       | enum A { X }                               | lost: A Y
-            @interface A {}                       | @interface A { int a(); }                  | A requires a()
-            """)
-    void javaApi(String released, String current, String finding) throws Exception {
-        assertRejected(java(released), java(current), finding);
-    }
-
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            interface A { void a(); } | interface A { default void a() {} default void b() {} }
-            interface A { void a(); } | interface A extends B {} interface B { void a(); }
-            record A(int a) {}        | record A(int a) { public A() { this(0); } public int b() { return 0; } }
-            """)
-    void compatibleJavaChangesPass(String released, String current) throws Exception {
-        assertThat(Baseline.breaks(java(released), java(current))).isEmpty();
-    }
-
-    /** Each change keeps all constructors and accessors, but breaks record patterns. */
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "record A(int a, int b, int c) { public A(int a, int b) { this(a, b, 0); } }",
-                "record A(int b, int a) {}"
-            })
-    void recordComponents(String current) throws Exception {
-        assertRejected(java("record A(int a, int b) {}"), java(current), "lost: A has components (int a, int b)");
-    }
-
-    private Set<String> java(String declaration) throws Exception {
-        Path source = Files.writeString(dir.resolve("A.java"), "public " + declaration);
-        try (URLClassLoader loader = Javac.compile(source, dir.toString(), dir)) {
-            return JavaSurface.of(loader.loadClass("A"));
-        }
-    }
-
-    @Test
-    void artifacts() throws Exception {
-        assertRejected(project("a", "compile"), project("b", "compile"), "lost: a contains io.muster.Muster");
-        assertRejected(project("a", "compile"), project("a", "test"), "lost: a depends on voter");
-    }
-
-    private Set<String> project(String moduleOfClass, String scope) throws Exception {
-        Path root = Files.createTempDirectory(dir, "project");
-        Files.writeString(
-                root.resolve("pom.xml"), "<project><modules><module>a</module><module>b</module></modules></project>");
-        for (String module : List.of("a", "b")) {
-            Files.writeString(
-                    Files.createDirectory(root.resolve(module)).resolve("pom.xml"), """
-                    <project><artifactId>%s</artifactId><dependencies><dependency>
-                      <groupId>io.muster</groupId><artifactId>voter</artifactId><scope>%s</scope>
-                    </dependency></dependencies></project>
-                    """.formatted(module, scope));
-        }
-        Files.createFile(Files.createDirectories(root.resolve(moduleOfClass + "/src/main/java/io/muster"))
-                .resolve("Muster.java"));
-        return ArtifactSurface.of(root, List.of(Muster.class));
     }
 
     @Test

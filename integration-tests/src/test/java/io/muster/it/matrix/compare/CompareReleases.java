@@ -18,11 +18,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The program behind {@code .ci/compare-releases}, whose header describes the arguments. It runs in the directory of the module. */
@@ -35,15 +32,8 @@ public final class CompareReleases implements Callable<Integer> {
     private static final long QUEUE_GAP_MS = 50;
 
     private static final Path WORK = Path.of("target", "compare-releases");
-    /** The applications need the API of this release. */
-    private static final EarlierVersion OLDEST = EarlierVersion.LEVEL_7;
-
-    @Option(names = "--earlier", paramLabel = "COMMIT")
-    String earlier = EarlierVersion.last().commit();
-
-    @Option(names = "--later", paramLabel = "COMMIT")
-    @Nullable
-    String later;
+    private static final EarlierVersion RELEASE = EarlierVersion.last();
+    private static final String NAME = RELEASE.commit().substring(0, 8);
 
     @Parameters(paramLabel = "CELL")
     List<String> cells = new ArrayList<>();
@@ -62,13 +52,9 @@ public final class CompareReleases implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         List<Experiment> experiments = select(cells);
-        EarlierVersion base = release(earlier);
-        EarlierVersion next = later == null ? null : release(later);
-        Accepted accepted = Accepted.read(Path.of(Accepted.FILE), base.commit());
+        Accepted accepted = Accepted.read(Path.of(Accepted.FILE), RELEASE.commit());
         FileTree.delete(Files.createDirectories(WORK));
-        Distribution was = cached(base);
-        Distribution now = next == null ? thisBuild() : next == base ? was : cached(next);
-        Comparison comparison = new Comparison(was, now, accepted);
+        Comparison comparison = new Comparison(lastRelease(), thisBuild(), accepted);
 
         Map<Experiment, CompletableFuture<Verdict>> verdicts = new LinkedHashMap<>();
         for (Experiment each : experiments) {
@@ -83,8 +69,8 @@ public final class CompareReleases implements Callable<Integer> {
         System.out.println(
                 switch (exit) {
                     case NOT_COMPARED -> "Some cells were not compared.";
-                    case WORSE -> "Some cells are worse than on " + name(base) + ".";
-                    default -> "Apart from accepted differences, nothing is worse than on " + name(base) + ".";
+                    case WORSE -> "Some cells are worse than on " + NAME + ".";
+                    default -> "Apart from accepted differences, nothing is worse than on " + NAME + ".";
                 });
         return exit;
     }
@@ -131,30 +117,14 @@ public final class CompareReleases implements Callable<Integer> {
                 .toList();
     }
 
-    static EarlierVersion release(String commit) {
-        List<EarlierVersion> releases = Stream.of(EarlierVersion.values())
-                .filter(each -> each.formatLevel() >= OLDEST.formatLevel())
-                .toList();
-        List<String> names = releases.stream().map(CompareReleases::name).toList();
-        return releases.stream()
-                .filter(each -> !commit.isEmpty() && each.commit().startsWith(commit))
-                .findAny()
+    private Distribution lastRelease() throws IOException, InterruptedException {
+        Path home = RELEASE.distribution()
                 .orElseThrow(() -> new IllegalArgumentException(
-                        "The applications do not run on a release '" + commit + "'. Choose from " + names + "."));
-    }
-
-    private static String name(EarlierVersion release) {
-        return release.commit().substring(0, 8);
-    }
-
-    private Distribution cached(EarlierVersion release) throws IOException, InterruptedException {
-        Path home = release.distribution()
-                .orElseThrow(() -> new IllegalArgumentException(
-                        "The git history lacks " + name(release) + ". Run 'git fetch --unshallow'."));
+                        "The git history lacks " + NAME + ". Run 'git fetch --unshallow'."));
         String key = Sources.below(Path.of("src/test/java/io/muster/it")).key();
-        Path results = EarlierVersion.cache().resolve(Path.of("experiences", key, name(release)));
-        System.err.println("The results of " + name(release) + " are cached in " + results);
-        return new Distribution(machine, home, WORK.resolve(name(release)), results);
+        Path results = EarlierVersion.cache().resolve(Path.of("experiences", key, NAME));
+        System.err.println("The results of " + NAME + " are cached in " + results);
+        return new Distribution(machine, home, WORK.resolve(NAME), results);
     }
 
     private Distribution thisBuild() throws IOException {

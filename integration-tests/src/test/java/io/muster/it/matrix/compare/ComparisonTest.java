@@ -174,9 +174,8 @@ class ComparisonTest {
         Difference closed = new Difference("JOIN", "closes-store", Measure.RELEASED_UNDER_ACTIONS, 0, 8, "");
         List<String> lines = Files.readAllLines(Path.of(Accepted.FILE));
 
-        for (EarlierVersion release : EarlierVersion.values()) {
-            assertThat(new Accepted(lines, release.commit()).covers(closed)).isFalse();
-        }
+        assertThat(new Accepted(lines, EarlierVersion.last().commit()).covers(closed))
+                .isFalse();
     }
 
     @Test
@@ -194,7 +193,6 @@ class ComparisonTest {
 
         assertThatThrownBy(() -> comparison.judge(JOIN, List.of("stor"))).hasMessageContaining("[store]");
         assertThatThrownBy(() -> CompareReleases.select(List.of("JION/all"))).hasMessageContaining("JOIN");
-        assertThatThrownBy(() -> CompareReleases.release("c770419e")).hasMessageContaining("9dc28271");
     }
 
     @Test

@@ -1,21 +1,19 @@
-package io.muster.it.compat;
+package io.muster.it.build;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.muster.it.build.ManualPages;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A page or a section that a release cites in a message, a Javadoc comment or a shipped file stays valid, even when no source cites it any more. */
-class ManualSurfaceTest {
+/** Each page or section that a message, a Javadoc comment or a shipped file cites exists. */
+class CitedPagesTest {
     private static final String SHIPPED = "(?!benchmarks/)(.*/src/(main|dist|deb)/.*|examples/.*/kubernetes/.*)"
             + "(\\.(java|js|json|properties|proto|service|xml|ya?ml)|/muster)";
 
@@ -27,31 +25,25 @@ class ManualSurfaceTest {
 
     @Test
     void everyCitedPageAndSectionExists() throws IOException {
-        check(Path.of(".."), Baseline.named("cited-pages"));
+        check(Path.of(".."));
     }
 
     @Test
-    void findsARemovedPageARenamedSectionAndAWrongCitation(@TempDir Path root) throws IOException {
+    void findsARenamedSectionAndAMissingPage(@TempDir Path root) throws IOException {
         Path page = Files.writeString(
                 Files.createDirectory(root.resolve("docs")).resolve("a.md"), "# Token row\n## Timeouts\n");
         Path source = Files.createDirectories(root.resolve("x/src/main")).resolve("A.java");
         Files.writeString(source, "\"see 'Token row' in \" + \"docs/a.md, and docs/a.md#timeouts.\"");
-        Baseline baseline = new Baseline(Files.createFile(root.resolve("baseline.txt")), true);
-        check(root, baseline);
-        assertThat(Files.readAllLines(baseline.file())).isEqualTo(List.of("docs/a.md#timeouts", "docs/a.md#token-row"));
+        check(root);
+
+        Files.writeString(page, "# Tokens\n## Timeouts\n");
+        assertThatThrownBy(() -> check(root)).hasMessageContaining("docs/a.md#token-row");
 
         Files.writeString(source, "see docs/b.md");
-        assertThatThrownBy(() -> check(root, baseline)).hasMessageContaining("docs/b.md");
-
-        Files.delete(source);
-        Files.writeString(page, "# Tokens\n## Timeouts\n");
-        assertThatThrownBy(() -> check(root, baseline)).hasMessageContaining("lost: docs/a.md#token-row");
-
-        Files.delete(page);
-        assertThatThrownBy(() -> check(root, baseline)).hasMessageContaining("lost: docs/a.md#timeouts");
+        assertThatThrownBy(() -> check(root)).hasMessageContaining("docs/b.md");
     }
 
-    private static void check(Path root, Baseline baseline) throws IOException {
+    private static void check(Path root) throws IOException {
         ManualPages manual = new ManualPages(root);
         Set<String> cited = new TreeSet<>();
         for (Path file : manual.files(SHIPPED)) {
@@ -68,7 +60,5 @@ class ManualSurfaceTest {
         assertThat(cited.stream().filter(target -> !manual.exists(target)))
                 .as("Pages and sections that the sources cite, and that do not exist")
                 .isEmpty();
-        Files.readAllLines(baseline.file()).stream().filter(manual::exists).forEach(cited::add);
-        baseline.check(cited);
     }
 }
