@@ -3,7 +3,6 @@ package io.muster.agent;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -61,18 +60,14 @@ public interface Ownership {
      * True while the lease has expired and {@code broker.lease.grace.ms} has not passed. Guards reject actions, but the ownership becomes valid
      * again if the lease is renewed and no other broker has been granted the partition.
      */
-    default boolean isSuspended() {
-        return false;
-    }
+    boolean isSuspended();
 
     /**
      * Waits while the ownership is suspended. A timeout of zero or less checks once.
      *
      * @return true if it is valid; false if it is permanently invalid, or is still suspended after the timeout
      */
-    default boolean awaitValid(Duration timeout) throws InterruptedException {
-        return isValid();
-    }
+    boolean awaitValid(Duration timeout) throws InterruptedException;
 
     /**
      * Runs {@code action} on this thread if the ownership is valid now. A drain, a leave and maintenance wait for running actions up to the
@@ -135,7 +130,7 @@ public interface Ownership {
      *
      * @throws IllegalArgumentException if the load is negative or not a number
      */
-    default void reportLoad(double load) {}
+    void reportLoad(double load);
 
     /**
      * The partition's last committed checkpoint that this ownership knows, as a copy; empty if there is none. In {@link Workload#lead}, it is the
@@ -143,9 +138,7 @@ public interface Ownership {
      *
      * @since 0.4.0
      */
-    default Optional<byte[]> checkpoint() {
-        return Optional.empty();
-    }
+    Optional<byte[]> checkpoint();
 
     /**
      * Stores a small value, such as a cursor, for the next owner of this partition. Never blocks, and copies the value. No save of this ownership
@@ -161,10 +154,7 @@ public interface Ownership {
      * @throws IllegalArgumentException if the value is longer than {@link #MAX_CHECKPOINT_BYTES}
      * @since 0.4.0
      */
-    default CompletionStage<Void> saveCheckpoint(byte[] value) {
-        return CompletableFuture.failedStage(
-                new UnsupportedOperationException(getClass().getName() + " does not store checkpoints."));
-    }
+    CompletionStage<Void> saveCheckpoint(byte[] value);
 
     /**
      * The ready set of a partition of a replicated resource.

@@ -25,6 +25,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -150,6 +151,29 @@ class CallbackRunnerTest {
         @Override
         public <T> T guardAndConfirm(Callable<T> action) throws Exception {
             return guard(action);
+        }
+
+        @Override
+        public boolean isSuspended() {
+            return false;
+        }
+
+        @Override
+        public boolean awaitValid(Duration timeout) {
+            return true;
+        }
+
+        @Override
+        public void reportLoad(double load) {}
+
+        @Override
+        public Optional<byte[]> checkpoint() {
+            return Optional.empty();
+        }
+
+        @Override
+        public CompletionStage<Void> saveCheckpoint(byte[] value) {
+            throw new UnsupportedOperationException();
         }
 
         @Override

@@ -292,11 +292,8 @@ class ArchitectureTest {
     }
 
     @ArchTest
-    static final ArchRule PACKAGES_HAVE_NO_CYCLES = slices().assignedFrom(EACH_PACKAGE)
-            .should()
-            .beFreeOfCycles()
-            // A type implements its deprecated former name.
-            .ignoreDependency("io.muster.exit.NodeExit", "io.muster.node.NodeExit");
+    static final ArchRule PACKAGES_HAVE_NO_CYCLES =
+            slices().assignedFrom(EACH_PACKAGE).should().beFreeOfCycles();
 
     private static DescribedPredicate<JavaClass> notSerializable() {
         return DescribedPredicate.not(DescribedPredicate.describe(

@@ -55,7 +55,7 @@ class DependencyPictureTest {
                     .computeIfAbsent(user.getPackageName(), p -> new TreeSet<>());
             user.getDirectDependenciesFromSelf().forEach(dependency -> {
                 JavaClass used = dependency.getTargetClass().getBaseComponentType();
-                if (!isOurs(used) || PublicApi.FORMER_NAMES.stream().anyMatch(used::isEquivalentTo)) {
+                if (!isOurs(used)) {
                     return;
                 }
                 if (!moduleOf(used).equals(module)) {

@@ -11,13 +11,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** The public API is every public type in the packages listed here; all other packages may change at any time. */
+/** The public API is every public type in the packages listed here, unless its name begins with "Internal". */
 public final class PublicApi {
     static final List<String> PACKAGES = List.of(
             "io.muster",
             "io.muster.agent",
             "io.muster.client",
-            "io.muster.client.restart",
             "io.muster.error",
             "io.muster.exit",
             "io.muster.routes",
@@ -27,22 +26,18 @@ public final class PublicApi {
     /** Generated from the .proto files, whose compatibility has rules of its own. */
     static final Set<String> MESSAGE_PACKAGES = Set.of("io.muster.log.v1", "io.muster.rpc.v1");
 
-    /** Deprecated API in packages that are otherwise internal. */
-    @SuppressWarnings("deprecation")
-    static final List<Class<?>> FORMER_NAMES = List.of(io.muster.node.ExitHandler.class, io.muster.node.NodeExit.class);
-
     private PublicApi() {}
 
     /** All types but the generated ones. */
     public static List<Class<?>> types() {
         Pattern inPackages = Pattern.compile(".*/(" + String.join("|", PACKAGES).replace('.', '/') + ")/[^/]+");
-        List<Class<?>> types = new ArrayList<>(FORMER_NAMES);
+        List<Class<?>> types = new ArrayList<>();
         new ClassFileImporter()
                         .withImportOption(new ArchitectureTest.NoTests())
                         .withImportOption(location -> location.matches(inPackages))
                         .importPackages(PACKAGES)
                         .stream()
-                        .filter(PublicApi::isPublic)
+                        .filter(type -> isPublic(type) && !type.getSimpleName().startsWith("Internal"))
                         .forEach(type -> types.add(type.reflect()));
         types.sort(Comparator.comparing(Class::getName));
         assertThat(types).hasSizeGreaterThan(PACKAGES.size());

@@ -45,7 +45,6 @@ class PublicApiTest {
         boolean isTheHostsRegistry = type.getName().equals("io.micrometer.core.instrument.MeterRegistry");
         return isTheHostsRegistry
                 || name.startsWith("java.")
-                || PublicApi.FORMER_NAMES.contains(type)
                 || PublicApi.PACKAGES.contains(name)
                 || PublicApi.MESSAGE_PACKAGES.contains(name);
     }

@@ -5,7 +5,6 @@ import io.muster.client.locate.NodeSurvey;
 import io.muster.client.transport.Channels;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
-import io.muster.log.v1.FailurePolicy;
 import io.muster.rpc.v1.AdminServiceGrpc.AdminServiceBlockingStub;
 import io.muster.rpc.v1.AlterResourceRequest;
 import io.muster.rpc.v1.AppliedPlan;
@@ -184,14 +183,6 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
 
     private EnsureResourceCall resourceCall(String name, ResourceSpec spec) {
         return new EnsureResourceCall(name, spec, calls.by(ChangeOptions.getDefaultInstance()), calls.call());
-    }
-
-    /**
-     * Like {@link #ensureResource(String, ResourceSpec)}, and gives a new resource a failure policy: a release timeout of its own, serving
-     * without a quorum, and so on. The policy of an existing resource is not changed.
-     */
-    public CompletionStage<ResourceInfo> ensureResource(String name, ResourceSpec spec, FailurePolicy failures) {
-        return ensureResource(name, spec.failing(spec.failures().toBuilder().mergeFrom(failures)));
     }
 
     /**

@@ -25,9 +25,6 @@ import java.util.function.UnaryOperator;
  *
  * <p>Immutable: each option returns a new spec. The state kind and the ownership mode cannot change once the resource exists.
  *
- * <p>An upgraded cluster may need {@code muster features finalize} before it accepts {@link #replicated(int)}, {@link #servedWithoutQuorum()},
- * {@link #releaseTimeout(Duration)}, {@link #leadTimeout(Duration)} or {@link #prepareTimeout(Duration)}.
- *
  * @param partitions the partition count, 1 to 1,000,000
  * @param replicas replicas of each partition, of which one leads and the others are on standby; 1 to 31, and not more than there are brokers
  * @param stateKind whether a replica must be ready before it may lead
@@ -58,29 +55,6 @@ public record ResourceSpec(
         properties = Map.copyOf(properties);
     }
 
-    /** Uses the cluster's failure policy, a normal weight, and no affinity to other resources. */
-    public ResourceSpec(
-            int partitions,
-            int replicas,
-            StateKind stateKind,
-            OwnershipMode ownership,
-            ProofOfDeath proofOfDeath,
-            Map<String, String> requiredTags,
-            Map<String, String> properties) {
-        this(
-                partitions,
-                replicas,
-                stateKind,
-                ownership,
-                proofOfDeath,
-                requiredTags,
-                properties,
-                FailurePolicy.getDefaultInstance(),
-                0,
-                "",
-                "");
-    }
-
     /** A stateless resource. Leases prevent two owners from acting at the same time. */
     public static ResourceSpec of(int partitions, int replicas) {
         return new ResourceSpec(
@@ -90,7 +64,11 @@ public record ResourceSpec(
                 OwnershipMode.LEASED,
                 ProofOfDeath.PROOF_OF_DEATH_UNSPECIFIED,
                 Map.of(),
-                Map.of());
+                Map.of(),
+                FailurePolicy.getDefaultInstance(),
+                0,
+                "",
+                "");
     }
 
     /** Its replicas hold state, and only a ready replica may lead. */

@@ -13,11 +13,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record RoutesChange(
         Routes routes, List<LeaderChange> leaders, List<MemberChange> members, List<ReplicasChange> replicas) {
-    /** Without replica changes. */
-    public RoutesChange(Routes routes, List<LeaderChange> leaders, List<MemberChange> members) {
-        this(routes, leaders, members, List.of());
-    }
-
     /** The replica changes of one resource. */
     public List<ReplicasChange> replicasOf(String resource) {
         return replicas.stream()

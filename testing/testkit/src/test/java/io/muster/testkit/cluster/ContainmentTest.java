@@ -10,7 +10,6 @@ import io.muster.agent.Preparation;
 import io.muster.agent.Workload;
 import io.muster.client.Answers;
 import io.muster.client.ResourceSpec;
-import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.OperationKind;
 import io.muster.rpc.v1.DeleteResourceRequest;
 import io.muster.rpc.v1.DescribePartitionRequest;
@@ -135,11 +134,8 @@ class ContainmentTest {
         start(cluster);
         Muster member = cluster.member(1);
         cluster.create("leased", 1, 1);
-        Answers.await(cluster.admin()
-                .ensureResource(
-                        "fenced",
-                        ResourceSpec.of(1, 1).tokenFenced(),
-                        FailurePolicy.newBuilder().setServeWithoutQuorum(true).build()));
+        Answers.await(
+                cluster.admin().ensureResource("fenced", ResourceSpec.of(1, 1).servedWithoutQuorum()));
         cluster.await(() -> owned.size() == 2);
         Ownership leased = owner("leased/0");
 
