@@ -227,7 +227,7 @@ final class Torment {
                 ErrorCode.FAILED_PRECONDITION,
                 "Node " + node.id() + " is running, but has not joined the cluster after " + Lengths.words(START_LIMIT)
                         + ": the program must pass the file given as " + TormentSettings.CONFIG
-                        + " to Muster.join.");
+                        + " to Muster.builder.");
     }
 
     private MusterException neverActed(

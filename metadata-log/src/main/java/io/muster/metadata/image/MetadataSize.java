@@ -2,6 +2,7 @@ package io.muster.metadata.image;
 
 import io.muster.log.v1.BrokerTraitsRecord;
 import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.image.broker.HandledResources;
 import io.muster.metadata.image.resource.Resource;
 import java.util.Map;
 
@@ -35,9 +36,13 @@ public final class MetadataSize {
         return ofRegistration(broker.host(), broker.configuredRack(), broker.configuredTags(), broker.endpoints())
                 + of(broker.version().getName())
                 + of(broker.orderedTraits())
-                + broker.workload().names().stream()
-                        .mapToLong(name -> LABEL_BYTES / 2 + of(name))
-                        .sum();
+                + of(broker.workload());
+    }
+
+    public static long of(HandledResources workload) {
+        return workload.names().stream()
+                .mapToLong(name -> LABEL_BYTES / 2 + of(name))
+                .sum();
     }
 
     public static long of(BrokerTraitsRecord traits) {

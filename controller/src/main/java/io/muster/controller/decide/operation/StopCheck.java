@@ -15,6 +15,7 @@ import io.muster.error.MusterException;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.image.broker.HandledResources;
 import io.muster.metadata.image.resource.Resource;
 import io.muster.rpc.v1.NeverServed;
 import java.util.ArrayList;
@@ -198,7 +199,9 @@ public final class StopCheck {
         return !remaining.isEmpty()
                         && remaining.stream()
                                 .allMatch(broker -> broker.workload().excludes(resource))
-                ? "; if a release has removed its workload for good, run 'muster resources delete " + resource + "'"
+                ? "; if an application should run it, " + HandledResources.howToHandle(resource)
+                        + "; if a release has removed its workload for good, run 'muster resources delete " + resource
+                        + "'"
                 : "";
     }
 

@@ -180,6 +180,36 @@ class HandledResourcesTest {
         });
     }
 
+    /** As in an upgrade of a program that has never named the resource. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void everyCopyStaysWhileOneBrokerAfterAnotherStopsHandlingIt(int replicas) {
+        List<Integer> ids = List.of(1, 2, 3);
+        ids.forEach(id -> decider.join(registration(id, ALL).setDataId("disk").build()));
+        create("store", 6, replicas, StateKind.STATE_DURABLE);
+        decider.settle();
+
+        for (int id : ids) {
+            kill(id);
+            decider.join(registration(id, only("orders")).setDataId("disk").build());
+            settleAfterTheReplacementDelay();
+        }
+        assertThat(decider.partitions()).allSatisfy(state -> {
+            assertThat(state.replicas()).hasSize(replicas);
+            assertThat(state.leader()).isEqualTo(NONE);
+        });
+
+        for (int id : ids) {
+            kill(id);
+            decider.join(registration(id, ALL).setDataId("disk").build());
+            settleAfterTheReplacementDelay();
+        }
+        assertThat(decider.partitions()).allSatisfy(state -> {
+            assertThat(state.leader()).isNotEqualTo(NONE);
+            assertThat(state.readyBrokers()).hasSize(replicas);
+        });
+    }
+
     /** As after an upgrade: the idle broker has been elected, and the only real copy is on a broker that is down. */
     @Test
     void aRealCopyIsNotReplacedFromAnIdleLeader() {
@@ -242,7 +272,10 @@ class HandledResourcesTest {
         assertThat(new StopCheck(decider.image(), Voters.NONE, Set.of(1), decider.context()).reasons())
                 .singleElement()
                 .asString()
-                .contains("mail/0 would have no leader", "'muster resources delete mail'");
+                .contains(
+                        "mail/0 would have no leader",
+                        "handles(\"mail\") or handlesAll()",
+                        "'muster resources delete mail'");
     }
 
     @Test

@@ -178,7 +178,9 @@ final class ObservedFindings {
                 .map(partition -> finding(
                         HEALTHY,
                         "The brokers have no workload for " + partition.getResource()
-                                + ". If a release has removed it for good, run" + " 'muster resources delete "
+                                + ". If an application should run it, "
+                                + HandledResources.howToHandle(partition.getResource())
+                                + ". If a release has removed it for good, run 'muster resources delete "
                                 + partition.getResource() + "'.",
                         "muster partitions explain " + name(partition),
                         "MusterPartitionsLeaderless"));

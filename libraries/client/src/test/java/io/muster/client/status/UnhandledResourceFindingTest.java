@@ -1,8 +1,10 @@
 package io.muster.client.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import io.muster.rpc.v1.ClusterStatus;
+import io.muster.rpc.v1.Finding;
 import io.muster.rpc.v1.PartitionInfo;
 import io.muster.rpc.v1.PartitionTrouble;
 import org.junit.jupiter.api.Test;
@@ -20,8 +22,8 @@ class UnhandledResourceFindingTest {
         cluster.addBrokersBuilder().getWorkloadBuilder().addResources("orders");
         assertThat(ObservedFindings.of(cluster.build()))
                 .singleElement()
-                .asString()
-                .contains("no workload for mail", "resources delete mail");
+                .extracting(Finding::getSentence, STRING)
+                .contains("no workload for mail", "handles(\"mail\")", "handlesAll()", "resources delete mail");
 
         cluster.addBrokersBuilder().getWorkloadBuilder().addResources("mail");
         assertThat(ObservedFindings.of(cluster.build())).isEmpty();

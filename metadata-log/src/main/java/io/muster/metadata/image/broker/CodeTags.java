@@ -17,6 +17,15 @@ public final class CodeTags {
         return Map.of(PREFIX + resource, "true");
     }
 
+    static boolean is(String tag) {
+        return tag.startsWith(PREFIX);
+    }
+
+    /** The ordinary tags among these. */
+    public static Map<String, String> others(Map<String, String> tags) {
+        return replaceOthers(Map.of(), tags);
+    }
+
     /** True if these required tags of the resource include its own code tag. */
     public static boolean isRequiredBy(String resource, Map<String, String> required) {
         return required.entrySet().containsAll(of(resource).entrySet());

@@ -35,6 +35,11 @@ public record HandledResources(Kind kind, Set<String> names) {
         return record.getNone() ? NONE : only(Set.copyOf(record.getResourcesList()));
     }
 
+    /** How an application takes a resource that it does not handle, as a clause. */
+    public static String howToHandle(String resource) {
+        return "call handles(\"" + resource + "\") or handlesAll() on its Muster.Builder";
+    }
+
     public BrokerWorkload toRecord() {
         return BrokerWorkload.newBuilder()
                 .setNone(kind == Kind.NO_APPLICATION)
