@@ -24,8 +24,7 @@ public class Shop {
     @Bean
     MusterCustomizer resources(@Value("${shop.replicas}") int replicas) {
         return member -> member.resource("orders", ResourceSpec.of(12, replicas))
-                .resource("daily", ResourceSpec.of(1, replicas))
-                .handles("orders", "daily"); // otherwise a sole bean would also get the resource of a removed one
+                .resource("daily", ResourceSpec.of(1, replicas));
     }
 
     /** The log stands for a message broker. */
