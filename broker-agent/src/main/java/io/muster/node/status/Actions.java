@@ -123,7 +123,7 @@ final class Actions {
     private static String token(Path file) {
         String named = "The file " + file + " (" + StatusPageKeys.TOKEN_FILE.name() + ")";
         try {
-            String token = SavedText.decodeLeniently(SavedText.bytes(file)).strip();
+            String token = SavedText.decode(SavedText.bytes(file)).strip();
             if (!token.matches("\\p{Graph}{" + TOKEN_CHARS_MIN + ",}")) {
                 throw new MusterException(
                         ErrorCode.INVALID_ARGUMENT,

@@ -17,7 +17,6 @@ import io.muster.shaded.io.netty.channel.Channel;
 import io.muster.shaded.io.netty.handler.codec.http.HttpHeaderNames;
 import io.muster.shaded.io.netty.handler.codec.http.HttpMethod;
 import io.muster.shaded.io.netty.handler.codec.http.HttpRequest;
-import io.muster.shaded.io.netty.handler.codec.http.HttpVersion;
 import io.muster.shaded.io.netty.handler.codec.http.QueryStringDecoder;
 import io.muster.task.Threads;
 import java.nio.charset.StandardCharsets;
@@ -59,7 +58,7 @@ public final class StatusSite implements Site, AutoCloseable {
     private final StatusStream stream;
     private final Semaphore questions = new Semaphore(QUESTIONS_MAX);
 
-    /** Compression must not delay the health probes on the event loop. */
+    /** Rendering must not delay the health probes on the event loop. */
     private final ExecutorService rendering =
             Threads.serial("muster-status-page", new ThreadPoolExecutor.DiscardPolicy());
 
@@ -118,9 +117,9 @@ public final class StatusSite implements Site, AutoCloseable {
         if (name.startsWith(API) && isGet) {
             return Optional.of(ask(() -> Queries.ask(admin, timeline, name.substring(API.length()), json(uri))));
         }
-        boolean gzip =
-                request.headers().get(HttpHeaderNames.ACCEPT_ENCODING, "").contains("gzip");
         if (name.equals("events") && isGet) {
+            boolean gzip =
+                    request.headers().get(HttpHeaderNames.ACCEPT_ENCODING, "").contains("gzip");
             return Optional.of(stream.add(channel, gzip));
         }
         if (!isGet && !request.method().equals(HttpMethod.HEAD)) {
@@ -132,13 +131,9 @@ public final class StatusSite implements Site, AutoCloseable {
         // A load balancer that probes this path must not cause calls to the controller.
         boolean isBrowser =
                 isGet && request.headers().get(HttpHeaderNames.ACCEPT, "").contains("text/html");
-        if (isBrowser && request.protocolVersion().equals(HttpVersion.HTTP_1_1)) {
-            return Optional.of(CompletableFuture.supplyAsync(
-                    () -> IndexPage.chunked(stream.current(rendering), gzip, rendering), rendering));
-        }
         CompletableFuture<String> status =
                 isBrowser ? stream.current(rendering) : CompletableFuture.completedFuture(IndexPage.NO_STATUS);
-        return Optional.of(status.thenApplyAsync(json -> IndexPage.of(json, gzip), rendering));
+        return Optional.of(status.thenApplyAsync(IndexPage::of, rendering));
     }
 
     /** The request is in the query, because the endpoint reads no bodies. */

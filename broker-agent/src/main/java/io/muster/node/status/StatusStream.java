@@ -87,11 +87,9 @@ final class StatusStream implements AutoCloseable {
     }
 
     private void warmUp(ClusterStatus cluster) {
-        String status = IndexPage.NO_STATUS;
         for (int i = 0; i < WARM_UP_ROUNDS; i++) {
-            status = embed(StatusWatch.withoutNodes(cluster));
+            embed(StatusWatch.withoutNodes(cluster));
         }
-        IndexPage.of(status, true).body().release();
     }
 
     /** The status to embed in the page. If the controller is slow or unknown, the page goes without and waits for the stream. */

@@ -115,12 +115,9 @@ addEventListener('hashchange', ({oldURL, newURL}) => {
   draw();
 });
 
-/** The end of the document calls this, when the embedded status has arrived. */
-export async function start() {
-  readEmbeddedStatus();
-  draw();
-  isFirstFrame = false;
-  if (live.report) await firstPaint;
-  follow();
-  draw();
-}
+readEmbeddedStatus();
+draw();
+isFirstFrame = false;
+if (live.report) await firstPaint;
+follow();
+draw();
