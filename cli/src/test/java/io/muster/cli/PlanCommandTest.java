@@ -208,16 +208,16 @@ class PlanCommandTest extends ControllerCommandTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "{\"offset\": 7,} | column 14: trailing comma",
-                "{\"notes\": [\"a\",]} | column 16: trailing comma",
-                "{\"offset\": 7 | column 12: the JSON ends unexpectedly",
-                "{\"offset\": 7 \"notes\": []} | column 14: invalid JSON near",
-                "{\"ofset\": 7} | column 8: unknown field",
-                "{\"offset\": \"x\"} | column 14: invalid value \"x\" for",
-                "{}{} | column 3: a second JSON object"
+                "{\"offset\": 7,} | line 2 column 15",
+                "{\"notes\": [\"a\",]} | notes",
+                "{\"offset\": 7 | line 2 column 13",
+                "{\"offset\": 7 \"notes\": []} | line 2 column 15",
+                "{\"ofset\": 7} | ofset",
+                "{\"offset\": \"x\"} | \"x\"",
+                "{}{} | line 2 column 4"
             })
-    void aMalformedPlanIsRefusedWithCauseAndPosition(String text, String expected) throws IOException {
-        assertRefused(muster("plan apply " + file("\n" + text)), ExitCodes.USAGE, "line 2, " + expected);
+    void aMalformedPlanIsRefusedWithItsPositionOrField(String text, String expected) throws IOException {
+        assertRefused(muster("plan apply " + file("\n" + text)), ExitCodes.USAGE, expected);
     }
 
     @Test

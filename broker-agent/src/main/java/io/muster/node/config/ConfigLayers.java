@@ -2,20 +2,15 @@ package io.muster.node.config;
 
 import io.muster.config.ConfigKey;
 import io.muster.config.ConfigKeys;
-import io.smallrye.config.ConfigSourceInterceptor;
-import io.smallrye.config.ConfigSourceInterceptorContext;
-import io.smallrye.config.ConfigSourceInterceptorFactory;
 import io.smallrye.config.ConfigValue;
-import io.smallrye.config.Priorities;
+import io.smallrye.config.Expressions;
 import io.smallrye.config.PropertiesConfigSource;
 import io.smallrye.config.SmallRyeConfig;
 import io.smallrye.config.SmallRyeConfigBuilder;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The places that a value may come from, one over the other: file, environment, system properties, the program. In the environment
@@ -26,11 +21,6 @@ final class ConfigLayers {
     private static final int ENVIRONMENT = 300;
     private static final int SYSTEM_PROPERTIES = 400;
     private static final int PROGRAM = 500;
-
-    /** Lower than that of the interceptor that expands variables, which therefore gets only checked values. */
-    private static final int NESTING_CHECK_PRIORITY = Priorities.LIBRARY + 250;
-
-    private static final int NESTING_MAX = 32;
 
     private final String fileName;
     private final Map<String, PropertiesFile.Line> lines;
@@ -56,48 +46,12 @@ final class ConfigLayers {
                 .collect(Collectors.toMap(Map.Entry::getKey, e -> e.getValue().value()));
         this.config = new SmallRyeConfigBuilder()
                 .addDefaultInterceptors()
-                .withInterceptorFactories(new ConfigSourceInterceptorFactory() {
-                    @Override
-                    public ConfigSourceInterceptor getInterceptor(ConfigSourceInterceptorContext unused) {
-                        return (context, name) -> checkNesting(context.proceed(name));
-                    }
-
-                    @Override
-                    public OptionalInt getPriority() {
-                        return OptionalInt.of(NESTING_CHECK_PRIORITY);
-                    }
-                })
                 .withSources(
                         new PropertiesConfigSource(fromFile, "file", FILE),
                         new PropertiesConfigSource(ofEnvironment(environment), "environment", ENVIRONMENT),
                         new PropertiesConfigSource(systemProperties, "system properties", SYSTEM_PROPERTIES),
                         new PropertiesConfigSource(overrides, "program", PROGRAM))
                 .build();
-    }
-
-    /** The parser of variables is recursive and has no limit of its own. */
-    private @Nullable ConfigValue checkNesting(@Nullable ConfigValue value) {
-        if (value == null || value.getValue() == null) {
-            return value;
-        }
-        String text = value.getValue();
-        int depth = 0;
-        for (int i = 0; i < text.length(); i++) {
-            if (text.startsWith("${", i)) {
-                depth++;
-                i++;
-            } else if (depth > 0 && text.charAt(i) == '{') {
-                depth++;
-            } else if (depth > 0 && text.charAt(i) == '}') {
-                depth--;
-            }
-            if (depth > NESTING_MAX) {
-                PropertiesFile.Line line = value.getConfigSourceOrdinal() == FILE ? lines.get(value.getName()) : null;
-                throw new IllegalArgumentException((line == null ? "" : fileName + ":" + line.line() + ": ")
-                        + value.getName() + " nests variables more than " + NESTING_MAX + " deep; use a literal value");
-            }
-        }
-        return value;
     }
 
     private static Map<String, String> ofEnvironment(Map<String, String> environment) {
@@ -119,7 +73,14 @@ final class ConfigLayers {
      * @throws IllegalArgumentException if it refers to a variable that is not set
      */
     Optional<Written> find(ConfigKey<?> key) {
-        ConfigValue value = config.getConfigValue(key.name());
+        ConfigValue value;
+        try {
+            value = config.getConfigValue(key.name());
+        } catch (StackOverflowError e) { // the parser of variables is recursive
+            ConfigValue raw = Expressions.withoutExpansion(() -> config.getConfigValue(key.name()));
+            throw new IllegalArgumentException(
+                    sourceOf(key, raw) + ": " + key.name() + " nests variables too deeply; use a literal value", e);
+        }
         String source = sourceOf(key, value);
         if (value.hasProblems()) {
             throw new IllegalArgumentException(source + ": " + key.name() + " = " + value.getRawValue()

@@ -51,7 +51,7 @@ final class PropertiesFile {
                 problems.add(name, "it is longer than " + BYTES_MAX + " bytes; this is not a config file");
                 return;
             }
-            decode(Files.readAllBytes(file));
+            parse(SavedText.decode(Files.readAllBytes(file)).lines().toList());
         } catch (NoSuchFileException e) {
             problems.add(name, "no such file; check the path, or copy one of the examples in conf/");
         } catch (AccessDeniedException e) {
@@ -61,14 +61,6 @@ final class PropertiesFile {
                             + "; change the file's permissions or the user");
         } catch (IOException e) {
             problems.add(name, "it cannot be read: " + e.getMessage());
-        }
-    }
-
-    private void decode(byte[] bytes) {
-        try {
-            parse(List.of(SavedText.decode(bytes).split("\r\n|\r|\n", -1)));
-        } catch (SavedText.Malformed e) {
-            problems.add(name + ":" + e.line(), "invalid UTF-8; save the file as UTF-8");
         }
     }
 
@@ -113,6 +105,10 @@ final class PropertiesFile {
         String where = name + ":" + line;
         if (logical.indexOf('\0') >= 0) {
             problems.add(where, "it contains a NUL character; this is not a text file");
+            return;
+        }
+        if (logical.indexOf(SavedText.INVALID) >= 0) {
+            problems.add(where, "invalid UTF-8; save the file as UTF-8");
             return;
         }
         int lost = lostBackslash(logical);

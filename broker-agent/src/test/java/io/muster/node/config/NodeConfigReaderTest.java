@@ -332,7 +332,7 @@ class NodeConfigReaderTest {
         assertThat(problemsOf(BROKER + "k".repeat(100_000) + "=1"))
                 .contains("unknown key")
                 .hasSizeLessThan(2_000);
-        assertThat(problemsOf(BROKER + "broker.rack=" + "${A:".repeat(10_000) + "}".repeat(10_000)))
-                .contains(":6: broker.rack nests variables more than 32 deep");
+        assertThat(problemsOf(BROKER + "broker.rack=" + "${A:".repeat(100_000) + "}".repeat(100_000)))
+                .contains(":6: broker.rack nests variables too deeply");
     }
 }

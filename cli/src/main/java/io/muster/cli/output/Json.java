@@ -4,7 +4,6 @@ import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonElement;
 import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.Message;
 import com.google.protobuf.MessageOrBuilder;
 import com.google.protobuf.util.JsonFormat;
 
@@ -45,21 +44,6 @@ public final class Json {
             return printer.print(message);
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalArgumentException("cannot convert the message to JSON: " + e.getMessage(), e);
-        }
-    }
-
-    /**
-     * Reads a message as {@link #of(MessageOrBuilder)} prints it.
-     *
-     * @param into gets the fields; one that its type does not know is an error
-     * @return false if the text is not such a message
-     */
-    public static boolean read(String text, Message.Builder into) {
-        try {
-            JsonFormat.parser().merge(text, into);
-            return true;
-        } catch (InvalidProtocolBufferException e) {
-            return false;
         }
     }
 

@@ -1,9 +1,10 @@
 package io.muster.it.compat;
 
 import com.google.common.reflect.TypeToken;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import com.google.protobuf.util.JsonFormat;
 import io.muster.cli.MusterCommand;
-import io.muster.cli.output.Json;
 import io.muster.rpc.v1.OperationInfo;
 import java.io.IOException;
 import java.lang.reflect.ParameterizedType;
@@ -93,9 +94,12 @@ final class CommandJson {
         cluster.ask("operations cancel " + id);
         // A watch omits default values, so its fields vary; the strict parser identifies the message.
         var watched = OperationInfo.newBuilder();
-        if (Json.read(cluster.run("operations watch " + id).out(), watched)) {
-            lines.add("operations watch: " + watched.getDescriptorForType().getFullName());
+        try {
+            JsonFormat.parser().merge(cluster.run("operations watch " + id).out(), watched);
+        } catch (InvalidProtocolBufferException e) {
+            throw new AssertionError("operations watch did not print an operation", e);
         }
+        lines.add("operations watch: " + watched.getDescriptorForType().getFullName());
     }
 
     /** Most commands print the protobuf message that is the type argument of their base class. */

@@ -1,16 +1,18 @@
 package io.muster.text;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringReader;
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
+import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
 import java.util.Properties;
+import org.apache.commons.io.ByteOrderMark;
+import org.apache.commons.io.input.BOMInputStream;
 
 /** Reads text as editors and shells save it: UTF-8 with or without a byte order mark, or UTF-16 with one. Stateless. */
 public final class SavedText {
@@ -18,26 +20,10 @@ public final class SavedText {
     /** Config files, keys and certificate bundles are smaller. */
     public static final int BYTES_MAX = 1 << 20;
 
-    private static final String BYTE_ORDER_MARK = "\uFEFF";
+    /** What {@link #decode} returns for bytes that are not valid in their encoding. */
+    public static final char INVALID = '\uFFFD';
 
     private SavedText() {}
-
-    /** The bytes are not valid in their encoding. */
-    public static final class Malformed extends IOException {
-        private static final long serialVersionUID = 1;
-
-        private final long line;
-
-        private Malformed(long line, Charset charset) {
-            super("line " + line + " is not " + charset.name() + "; save it as UTF-8");
-            this.line = line;
-        }
-
-        /** The line of the first invalid byte, from 1. */
-        public long line() {
-            return line;
-        }
-    }
 
     /** The contents of a file of at most {@link #BYTES_MAX} bytes; a longer one is refused without being read. */
     public static byte[] bytes(Path file) throws IOException {
@@ -50,27 +36,20 @@ public final class SavedText {
         }
     }
 
-    /** The text, without byte order marks: joined files may have several. */
-    public static String decode(byte[] bytes) throws Malformed {
-        Charset charset = charsetOf(bytes);
-        CharBuffer out = CharBuffer.allocate(bytes.length + 1);
-        boolean isValid =
-                !charset.newDecoder().decode(ByteBuffer.wrap(bytes), out, true).isError();
-        String text = out.flip().toString();
-        if (!isValid) {
-            throw new Malformed(1 + text.chars().filter(c -> c == '\n').count(), charset);
+    /** The text, without its byte order mark. */
+    @SuppressWarnings("deprecation") // the application's Commons IO may be older than the builder
+    public static String decode(byte[] bytes) {
+        try (BOMInputStream in = new BOMInputStream(
+                new ByteArrayInputStream(bytes), ByteOrderMark.UTF_8, ByteOrderMark.UTF_16LE, ByteOrderMark.UTF_16BE)) {
+            String charset = Objects.requireNonNullElse(in.getBOMCharsetName(), "UTF-8");
+            return new String(in.readAllBytes(), charset);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
-        return text.replaceAll("(?m)^" + BYTE_ORDER_MARK, "");
     }
 
-    /** Like {@link #decode}, with a replacement character for invalid bytes: for formats in which only ASCII matters. */
     public static String decodeLeniently(byte[] bytes) {
-        return new String(bytes, charsetOf(bytes)).replace(BYTE_ORDER_MARK, "");
-    }
-
-    private static Charset charsetOf(byte[] bytes) {
-        boolean isUtf16 = bytes.length >= 2 && (bytes[0] & bytes[1] & 0xfe) == 0xfe && bytes[0] != bytes[1];
-        return isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
+        return decode(bytes);
     }
 
     /** The entries of a properties file, without white space around their values. */
@@ -88,8 +67,11 @@ public final class SavedText {
     /** The entries of a properties file; see {@link #properties(String)}. */
     public static Properties properties(Path file) throws IOException {
         String text = decode(bytes(file));
-        if (text.indexOf('\0') >= 0) {
-            throw new IOException("it contains a NUL character; save it as UTF-8");
+        List<String> lines = text.lines().toList();
+        for (int i = 0; i < lines.size(); i++) {
+            if (lines.get(i).indexOf(INVALID) >= 0 || lines.get(i).indexOf('\0') >= 0) {
+                throw new IOException("line " + (i + 1) + " is not UTF-8; save it as UTF-8");
+            }
         }
         return properties(text);
     }

@@ -121,7 +121,7 @@ public final class KeyFile {
     }
 
     private Stream<MatchResult> blocks() {
-        return BLOCK.matcher(SavedText.decodeLeniently(bytes)).results();
+        return BLOCK.matcher(SavedText.decode(bytes)).results();
     }
 
     private static byte[] body(MatchResult block) {
@@ -130,7 +130,7 @@ public final class KeyFile {
 
     private List<X509Certificate> certificates() {
         List<MatchResult> blocks = blocks().toList();
-        if (blocks.size() < SavedText.decodeLeniently(bytes).split("(?m)^-----BEGIN ", -1).length - 1) {
+        if (blocks.size() < SavedText.decode(bytes).split("(?m)^-----BEGIN ", -1).length - 1) {
             throw unusable(file, "one of its PEM blocks is incomplete", null);
         }
         try {
@@ -159,7 +159,7 @@ public final class KeyFile {
     private char[] password() {
         return passwordFile == null
                 ? new char[0]
-                : SavedText.decodeLeniently(bytes(passwordFile))
+                : SavedText.decode(bytes(passwordFile))
                         .lines()
                         .findFirst()
                         .orElse("")

@@ -1,8 +1,14 @@
 package io.muster.cli.command.plan;
 
+import com.google.common.base.Throwables;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.util.JsonFormat;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.rpc.v1.ForecastReply;
+import io.muster.text.OneLine;
 import io.muster.text.SavedText;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,6 +20,8 @@ import java.nio.file.Path;
 final class PlanFile {
     /** A forecast of the largest cluster takes less. */
     private static final int BYTES_MAX = 16 << 20;
+
+    private static final int CAUSE_CHARS_MAX = 200;
 
     private static final String STDIN = "-";
 
@@ -36,11 +44,13 @@ final class PlanFile {
         }
         ForecastReply.Builder plan = ForecastReply.newBuilder();
         try {
-            JsonInput.read(SavedText.decode(bytes), plan).ifPresent(problem -> {
-                throw refused(source + " contains no plan (" + problem + ")");
-            });
-        } catch (SavedText.Malformed e) {
-            throw refused(source + " contains no plan (" + e.getMessage() + ")");
+            // Protobuf's parser alone would ignore a second plan after the first.
+            JsonFormat.parser()
+                    .merge(JsonParser.parseString(SavedText.decode(bytes)).toString(), plan);
+        } catch (InvalidProtocolBufferException e) {
+            throw noPlan(source, e);
+        } catch (JsonParseException e) {
+            throw noPlan(source, Throwables.getRootCause(e));
         }
         return plan.build();
     }
@@ -53,6 +63,11 @@ final class PlanFile {
         } catch (IOException | IllegalArgumentException e) {
             throw refused("Cannot read " + name + " (" + e.getMessage() + ")");
         }
+    }
+
+    private static MusterException noPlan(String source, Throwable cause) {
+        String why = String.valueOf(cause.getMessage()).lines().findFirst().orElse("");
+        return refused(source + " contains no plan (" + OneLine.of(why, CAUSE_CHARS_MAX) + ")");
     }
 
     private static MusterException refused(String what) {

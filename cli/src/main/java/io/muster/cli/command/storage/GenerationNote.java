@@ -25,7 +25,7 @@ record GenerationNote(Path file) {
     long read() throws IOException {
         String text;
         try {
-            text = SavedText.decodeLeniently(SavedText.bytes(file)).strip();
+            text = SavedText.decode(SavedText.bytes(file)).strip();
         } catch (NoSuchFileException e) {
             return Generation.FIRST;
         }

@@ -39,8 +39,7 @@ final class Accepted {
     }
 
     static Accepted read(Path file, String commit) throws IOException {
-        return new Accepted(
-                SavedText.decodeLeniently(SavedText.bytes(file)).lines().toList(), commit);
+        return new Accepted(SavedText.decode(SavedText.bytes(file)).lines().toList(), commit);
     }
 
     private void add(String[] fields, String commit) {
