@@ -39,7 +39,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The file also names the metadata log that the data belongs to. The broker cannot join voters that were formatted again.
  *
- * <p>An older copy of the directory has the same id. Exclude the file from backups, or delete it when you restore one.
+ * <p>The file {@code muster-data.stamp} changes every second while the member runs. It reveals an older copy of the directory, such as a
+ * restored backup, which counts as a lost disk. Back up, restore and move the directory as a whole, and move it only while the member is stopped.
  */
 public final class DataDirectory {
     private static final SafeLogger LOG = SafeLogger.of(DataDirectory.class);
@@ -69,6 +70,7 @@ public final class DataDirectory {
     private List<Partition> stored = List.of();
     private boolean isDeclared;
     private volatile @Nullable CreatedFilesRecord createdFiles;
+    private volatile @Nullable DataStampFile stamp;
 
     /** Empty before the member has started, and after a loss. */
     private String id = "";
@@ -183,15 +185,22 @@ public final class DataDirectory {
      * cannot hide a loss.
      *
      * @param logDirId the id of the member's {@code log.dir}
+     * @param lastStamp the file in that {@code log.dir} which repeats the stamp of this directory
      */
-    synchronized LocalData begin(String logDirId) {
+    synchronized LocalData begin(String logDirId, Path lastStamp) {
         Properties found = read();
         String lastId = found.getProperty(ID, "");
-        boolean hasId = VALID_ID.matcher(lastId).matches();
+        boolean isOlderCopy = DataStampFile.isOlderCopy(dir, lastStamp, lastId);
+        boolean hasId = VALID_ID.matcher(lastId).matches() && !isOlderCopy;
         boolean isIntact = hasId && Boolean.parseBoolean(found.getProperty(CLEAN));
         String unique = UUID.randomUUID().toString();
         String next = isIntact ? lastId : hasId ? DataIds.afterUncleanStop(lastId, unique) : unique;
-        if (!isIntact && !found.isEmpty()) {
+        if (isOlderCopy) {
+            LOG.warn(
+                    "{} is an older copy of this broker's data directory, so it counts as a lost disk. Its replicas must catch up before they"
+                            + " lead; 'muster health' names the partitions that have no other copy",
+                    dir);
+        } else if (!isIntact && !found.isEmpty()) {
             LOG.warn("The data in {} may have lost writes, so its replicas must catch up before they lead", dir);
         }
         String lastOwner = found.getProperty(OWNER, "");
@@ -202,8 +211,10 @@ public final class DataDirectory {
         }
         OptionalLong logId = logId(found);
         CreatedFiles created = trackCreatedFiles(found);
+        DataStampFile nextStamp = new DataStampFile(dir, lastStamp, next);
         write(found, next, isForced);
         id = next;
+        stamp = nextStamp;
         if (!owner.equals(logDirId)) {
             LOG.warn(
                     "The data in {} was written with another log.dir, so orphaned partitions are not dropped. If the cluster needs none of them, delete the line {} from {}",
@@ -219,7 +230,8 @@ public final class DataDirectory {
                 logId,
                 this::storeLogId,
                 created,
-                isIntact ? this::markClean : () -> {});
+                isIntact ? this::markClean : () -> {},
+                nextStamp);
     }
 
     /** Sets or removes {@link #TRACKED} in {@code found}. A record that the last process has not kept lacks the partitions created since. */
@@ -269,6 +281,10 @@ public final class DataDirectory {
     }
 
     private void finishWrites() {
+        DataStampFile current = stamp;
+        if (current != null) {
+            current.close();
+        }
         CreatedFilesRecord record = createdFiles;
         if (record != null) {
             record.close();
@@ -278,6 +294,11 @@ public final class DataDirectory {
     private String problem() {
         if (Files.notExists(dir.resolve(FILE))) {
             return FILE + " has disappeared from the data directory; check its disk, then restart the broker";
+        }
+        DataStampFile current = stamp;
+        if (current != null && current.isReplaced()) {
+            return DataStampFile.FILE
+                    + " in the data directory was deleted or replaced by an older copy; restart the broker";
         }
         synchronized (this) {
             return id.isEmpty() ? "the application has reported a loss of data; restart the broker" : "";

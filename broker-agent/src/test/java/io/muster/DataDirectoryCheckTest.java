@@ -13,7 +13,7 @@ class DataDirectoryCheckTest {
     @Test
     void aLossWhileTheMemberRunsIsAProblem(@TempDir Path dir) throws IOException {
         DataDirectory data = DataDirectory.forced(dir);
-        data.begin("log-dir");
+        data.begin("log-dir", dir.resolve("data.stamp"));
         Supplier<String> problem = data.check().problem();
         assertThat(problem.get()).isEmpty();
         Files.delete(dir.resolve("muster-data.properties"));

@@ -25,8 +25,8 @@ class DataDirectoryTest {
     @TempDir
     Path dir;
 
-    private static String start(DataDirectory data) {
-        return data.begin("log-dir").id();
+    private String start(DataDirectory data) {
+        return data.begin("log-dir", dir.resolve("data.stamp")).id();
     }
 
     private Path file() {
@@ -81,19 +81,19 @@ class DataDirectoryTest {
     void partitionsOfAnotherLogDirAreNeverOfferedAsOrphans() {
         assertThat(DataDirectory.forced(dir)
                         .storedExactly(STORED)
-                        .begin("first")
+                        .begin("first", dir.resolve("data.stamp"))
                         .dropsOrphans())
                 .isTrue();
 
         assertThat(DataDirectory.forced(dir)
                         .storedExactly(STORED)
-                        .begin("second")
+                        .begin("second", dir.resolve("data.stamp"))
                         .dropsOrphans())
                 .isFalse();
         DataDirectory.forced(dir).reportLoss();
         assertThat(DataDirectory.forced(dir)
                         .storedExactly(STORED)
-                        .begin("second")
+                        .begin("second", dir.resolve("data.stamp"))
                         .dropsOrphans())
                 .isFalse();
     }
@@ -101,7 +101,7 @@ class DataDirectoryTest {
     @Test
     void aFileWithoutALogIdGetsOneAndKeepsItUntilTheDirectoryIsDeclaredEmpty() throws IOException {
         Files.writeString(file(), "id=old\nclean=true\nlog.dir.id=log-dir\n");
-        LocalData first = DataDirectory.forced(dir).storedExactly(STORED).begin("log-dir");
+        LocalData first = DataDirectory.forced(dir).storedExactly(STORED).begin("log-dir", dir.resolve("data.stamp"));
         assertThat(first.logId()).isEmpty();
         first.storeLogId().accept(42);
         assertThat(start(DataDirectory.forced(dir))).isEqualTo("old");
@@ -109,12 +109,12 @@ class DataDirectoryTest {
         DataDirectory.forced(dir).reportLoss();
         assertThat(DataDirectory.forced(dir)
                         .storedExactly(STORED)
-                        .begin("other")
+                        .begin("other", dir.resolve("data.stamp"))
                         .logId())
                 .hasValue(42);
         assertThat(DataDirectory.forced(dir)
                         .storedExactly(List.of())
-                        .begin("other")
+                        .begin("other", dir.resolve("data.stamp"))
                         .logId())
                 .isEmpty();
     }
@@ -185,7 +185,7 @@ class DataDirectoryTest {
     private void run(Consumer<CreatedFiles> process) {
         DataDirectory data = DataDirectory.forced(dir).storedExactly(List.of());
         try {
-            process.accept(data.begin("log-dir").createdFiles());
+            process.accept(data.begin("log-dir", dir.resolve("data.stamp")).createdFiles());
         } finally {
             data.check().finishWrites().run();
         }
@@ -215,7 +215,7 @@ class DataDirectoryTest {
     @Test
     void aProcessWithoutTheDeclarationOutdatesTheRecord() {
         run(files -> files.reset(List.of()));
-        LocalData unlisted = DataDirectory.forced(dir).begin("log-dir");
+        LocalData unlisted = DataDirectory.forced(dir).begin("log-dir", dir.resolve("data.stamp"));
         assertThat(unlisted.createdFiles()).isSameAs(CreatedFiles.UNTRACKED);
 
         assertRecordIsUnknown();

@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.muster.agent.core.base.LocalData;
 import io.muster.agent.core.port.AgentListener;
 import io.muster.exit.ExitHandler;
+import io.muster.metadata.storage.StorageDirectory;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param exitHandler called if the node fails
  * @param listener told of the agent's events, beside the node's own meters
  * @param meters gets all meters too; null if the program has no registry
- * @param data opens the program's data, given the id of the locked {@code log.dir}
+ * @param data opens the program's data, given the locked {@code log.dir}
  * @param dataCheck checks that data while the node runs; null if the program declares none
  * @param dataFlush makes that data durable during an orderly stop; null if there is nothing to flush
  */
@@ -21,11 +22,11 @@ public record Host(
         ExitHandler exitHandler,
         AgentListener listener,
         @Nullable MeterRegistry meters,
-        Function<String, LocalData> data,
+        Function<StorageDirectory, LocalData> data,
         @Nullable DataCheck dataCheck,
         @Nullable DataFlush dataFlush) {
     /** A program that only wants to know of failures. */
     public Host(ExitHandler exitHandler) {
-        this(exitHandler, AgentListener.NONE, null, directoryId -> LocalData.UNKNOWN, null, null);
+        this(exitHandler, AgentListener.NONE, null, storage -> LocalData.UNKNOWN, null, null);
     }
 }

@@ -41,12 +41,7 @@ record NodeClients(
         };
         Agent made = new Agent(
                 NodeSettings.agent(
-                        config,
-                        storage,
-                        incarnation,
-                        marks.found(),
-                        host.data().apply(storage.identity().directoryId()),
-                        workload),
+                        config, storage, incarnation, marks.found(), host.data().apply(storage), workload),
                 workload,
                 new AgentListeners(agentMetrics, new AgentListeners(memory, host.listener())),
                 agentMetrics,

@@ -412,6 +412,7 @@ public final class Agent implements AutoCloseable {
         inbox.hurry();
         boolean done = false;
         if (graceful) {
+            settings.data().stamp().raise(); // for the last lease requests
             inbox.add((agent, nowNs) -> agent.stop(nowNs));
             // Keep enough time for release() of the partitions that the controller does not take over in time.
             long reserveNs = Math.min(Waits.nanos(timeout) / 2, releaseNs);

@@ -37,6 +37,8 @@ public final class Promises {
     /** Only brokers of the image have an entry. */
     private final Map<Integer, Holder> holders = new ConcurrentHashMap<>();
 
+    private final DataStamps dataStamps = new DataStamps();
+
     /** The last request of each stream, if it was refused. */
     private final Map<Stream, LeaseRequest> refused = new LinkedHashMap<>();
 
@@ -109,6 +111,7 @@ public final class Promises {
         Holder holder = view == null ? null : holder(view.image(), request, nowNs);
         if (holder != null) {
             holder.heardNs = nowNs;
+            dataStamps.add(new DataStamps.Stamp(request.getBrokerId(), holder.epoch, request.getDataStamp()));
             if (request.hasLeaseAgeMs() && request.getLeaseAgeMs() >= 0) {
                 holder.renewedNs = OptionalLong.of(nowNs - request.getLeaseAgeMs() * MS);
             }
@@ -281,6 +284,11 @@ public final class Promises {
         template = answer.build();
         seen = view;
         return view;
+    }
+
+    /** The stamps that came with the requests. */
+    public DataStamps dataStamps() {
+        return dataStamps;
     }
 
     /** The number of promises since the start of the process. */

@@ -139,6 +139,6 @@ public enum Blocker {
                 ? "its ready replicas may have lost writes in a restart; the newest copy is elected when brokers "
                         + Arrays.toString(state.replicas())
                         + " have reported their positions, so start those that are down, or "
-                : "no replica is known to have its data; ";
+                : "no replica is known to have its data, as after a lost disk or a restore from a backup; ";
     }
 }

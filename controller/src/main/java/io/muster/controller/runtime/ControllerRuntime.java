@@ -157,6 +157,7 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
                 this::observed,
                 positions,
                 copies,
+                promises.dataStamps()::of,
                 new SessionRelays(this));
         this.watchers = new ControllerWatchers(
                 () -> voters.get().setControllerEpoch(epoch).build(), liveness.fins());

@@ -21,7 +21,8 @@ public final class DataIds {
         return id.contains(UNCLEAN);
     }
 
-    private static String origin(String id) {
+    /** The part of an id that unclean stops do not change. */
+    public static String origin(String id) {
         int end = id.indexOf(UNCLEAN);
         return end < 0 ? id : id.substring(0, end);
     }

@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * voters.seen        the latest start that each other voter has announced
  * voters.heaps       the heap size that each other voter has reported
  * voters.marks       the last known log position of each other voter; not fsynced
+ * brokers.stamps     the newest stamp that each broker has reported to this voter for its data directory
+ * data.stamp         the newest stamp of this broker's data directory, so that an older copy of that is recognized
  * bootstrapped       empty; exists once an entry was committed here, so that a missing log is recognized as a loss
  * committed          how far the log was written here, so that a lost tail is recognized
  * starts             the number of the latest process start
@@ -55,6 +57,8 @@ public final class StorageDirectory implements AutoCloseable {
     private static final String VOTERS_SEEN = "voters.seen";
     private static final String VOTERS_HEAPS = "voters.heaps";
     private static final String VOTERS_MARKS = "voters.marks";
+    private static final String BROKERS_STAMPS = "brokers.stamps";
+    private static final String DATA_STAMP = "data.stamp";
     /** All files that Muster writes into the directory; a forced format deletes all of them. */
     static final Set<String> OWN_NAMES = Set.of(
             MetaProperties.FILE,
@@ -63,6 +67,8 @@ public final class StorageDirectory implements AutoCloseable {
             VOTERS_SEEN,
             VOTERS_HEAPS,
             VOTERS_MARKS,
+            BROKERS_STAMPS,
+            DATA_STAMP,
             BOOTSTRAPPED,
             COMMITTED,
             ProcessStarts.FILE,
@@ -352,6 +358,16 @@ public final class StorageDirectory implements AutoCloseable {
     /** The file in which a voter records the state of its admission. */
     public Path voterProperties() {
         return own(VOTER_PROPERTIES);
+    }
+
+    /** The file in which a voter records the stamps of the brokers' data directories. */
+    public Path brokersStamps() {
+        return path.resolve(BROKERS_STAMPS);
+    }
+
+    /** The file in which a broker records the stamp of its own data directory. */
+    public Path dataStamp() {
+        return path.resolve(DATA_STAMP);
     }
 
     /** The file with the marks of running {@code lead} calls. */

@@ -17,6 +17,7 @@ import java.util.function.LongConsumer;
  * @param createdFiles untracked without a list
  * @param leaveUnused records that the process ends before it has used the data, so that its end is no unclean stop; may throw a
  *     {@code MusterException}
+ * @param stamp tells the directory from an older copy of it
  */
 public record LocalData(
         String id,
@@ -26,7 +27,8 @@ public record LocalData(
         OptionalLong logId,
         LongConsumer storeLogId,
         CreatedFiles createdFiles,
-        Runnable leaveUnused) {
+        Runnable leaveUnused,
+        DataStamp stamp) {
     /** Of an application that has no data directory. */
     public static final LocalData UNLISTED =
             new LocalData("", List.of(), Listing.MISSING, true, OptionalLong.empty(), logId -> {});
@@ -56,7 +58,7 @@ public record LocalData(
             boolean dropsOrphans,
             OptionalLong logId,
             LongConsumer storeLogId) {
-        this(id, stored, listing, dropsOrphans, logId, storeLogId, CreatedFiles.UNTRACKED, () -> {});
+        this(id, stored, listing, dropsOrphans, logId, storeLogId, CreatedFiles.UNTRACKED, () -> {}, DataStamp.NONE);
     }
 
     /** For the simulator. */
@@ -76,7 +78,8 @@ public record LocalData(
                 logId,
                 storeLogId,
                 createdFiles,
-                () -> {});
+                () -> {},
+                DataStamp.NONE);
     }
 
     /** Declared partitions that are not bound to a log. */
@@ -92,6 +95,11 @@ public record LocalData(
     public LocalData exempt() {
         return isDeclared()
                 ? this
-                : new LocalData(id, stored, Listing.EXEMPT, dropsOrphans, logId, storeLogId, createdFiles, leaveUnused);
+                : new LocalData(
+                        id, stored, Listing.EXEMPT, dropsOrphans, logId, storeLogId, createdFiles, leaveUnused, stamp);
+    }
+
+    public LocalData withStamp(DataStamp other) {
+        return new LocalData(id, stored, listing, dropsOrphans, logId, storeLogId, createdFiles, leaveUnused, other);
     }
 }

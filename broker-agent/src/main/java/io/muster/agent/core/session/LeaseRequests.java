@@ -1,6 +1,7 @@
 package io.muster.agent.core.session;
 
 import io.muster.agent.core.base.AgentSettings;
+import io.muster.agent.core.base.DataStamp;
 import io.muster.agent.core.base.Nanos;
 import io.muster.agent.core.port.AgentOutputs;
 import io.muster.metadata.image.Generation;
@@ -17,7 +18,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks every voter to renew the lease, and finds the answers that form a majority (ADR 12, rules 5 to 7). Thread-safe.
+ * Asks every voter to renew the lease, and finds the answers that form a majority (ADR 12, rules 5 to 7). The requests also carry the
+ * {@link DataStamp}. Thread-safe.
  *
  * <p>Requests are sent outside the lock. Sending wakes an I/O thread, which often preempts the sender. If that thread then waited for the
  * lock, it would delay the renewals of all members of the JVM.
@@ -37,6 +39,7 @@ public final class LeaseRequests {
     private record Pending(long sentAtNs, Map<String, LeasePromise> answers) {}
 
     private final AgentOutputs outputs;
+    private final DataStamp stamp;
     private final LeaseRequest.Builder request;
     private final NavigableMap<Long, Pending> pending = new TreeMap<>();
     private long logId;
@@ -46,11 +49,13 @@ public final class LeaseRequests {
 
     public LeaseRequests(AgentSettings settings, AgentOutputs outputs) {
         this.outputs = outputs;
+        this.stamp = settings.data().stamp();
         this.request = LeaseRequest.newBuilder().setBrokerId(settings.nodeId()).setIncarnation(settings.incarnation());
     }
 
     /** Starts over for another registration. Answers to earlier requests no longer count. */
     public void start(long brokerEpoch, long registeredLogId, long nowNs) {
+        stamp.registered();
         LeaseRequest first;
         synchronized (this) {
             request.setBrokerEpoch(brokerEpoch);
@@ -86,8 +91,21 @@ public final class LeaseRequests {
         outputs.requestLease(due);
     }
 
+    /** Sends a request now if the voters lack the data stamp: a broker that stops may not get to the next one. */
+    public void sendNewStamp(long nowNs) {
+        boolean isNew;
+        synchronized (this) {
+            isNew = stamp.value().orElse(0) != request.getDataStamp();
+        }
+        if (isNew) {
+            sendIfDue(0, nowNs);
+        }
+    }
+
     private LeaseRequest nextRequest(long nowNs) {
-        request.setSequence(request.getSequence() + 1).clearLeaseAgeMs();
+        request.setSequence(request.getSequence() + 1)
+                .setDataStamp(stamp.value().orElse(0))
+                .clearLeaseAgeMs();
         if (newest != null && nowNs - newest.sentAtNs() < newest.lengthNs()) {
             request.setLeaseAgeMs((nowNs - newest.sentAtNs()) / 1_000_000);
         }

@@ -47,7 +47,9 @@ public final class Registrations {
 
     private static Registration build(
             AgentSettings settings, Map<String, String> endpoints, HandledResources workload) {
-        return Registration.newBuilder()
+        Registration.Builder registration = Registration.newBuilder();
+        settings.data().stamp().value().ifPresent(registration::setDataStamp);
+        return registration
                 .setBrokerId(settings.nodeId())
                 .setIncarnation(settings.incarnation())
                 .setDirectoryId(settings.directoryId())

@@ -18,7 +18,6 @@ import io.muster.log.v1.BrokerRecord;
 import io.muster.log.v1.BrokerState;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.Record;
-import io.muster.metadata.image.DataIds;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.MetadataSize;
 import io.muster.metadata.image.PartitionState;
@@ -56,6 +55,7 @@ import org.jspecify.annotations.Nullable;
  * @param broker who registers
  * @param oldHasSession true if a process with this id has an open session
  * @param sessionCheckedAt the next offset of the log when that was checked; it says nothing about a process that has registered since
+ * @param lastDataStamp the newest stamp that the last process has reported for its data directory; 0 if none is known
  * @param diedLeading leads that were under way when its last process ended: each may be what it died of
  * @param parking when a partition is parked
  */
@@ -63,6 +63,7 @@ public record RegisterBroker(
         Registration broker,
         boolean oldHasSession,
         long sessionCheckedAt,
+        long lastDataStamp,
         List<LeadReport> diedLeading,
         Parking parking)
         implements Command<Long> {
@@ -80,7 +81,7 @@ public record RegisterBroker(
 
     /** With the default rules, no lead under way, and no concurrent registration. */
     public RegisterBroker(Registration broker, boolean oldHasSession) {
-        this(broker, oldHasSession, Long.MAX_VALUE, List.of(), Parking.DEFAULTS);
+        this(broker, oldHasSession, Long.MAX_VALUE, 0, List.of(), Parking.DEFAULTS);
     }
 
     /**
@@ -128,22 +129,22 @@ public record RegisterBroker(
             checkLater(old);
         }
         checkReplaceable(image, old, sameDirectory);
-        boolean hasOtherData = !old.dataId().isEmpty() && !dataId(image).equals(old.dataId());
-        FormerOwner withOtherData = DataIds.isAfterUncleanStop(old.dataId(), dataId(image))
-                ? FormerOwner.STOPPED_UNCLEANLY
-                : FormerOwner.DATA_INCOMPLETE;
-        FormerOwner onSameDirectory = hasOtherData ? withOtherData : FormerOwner.LEASE_OVER;
+        DataChange data = DataChange.of(old.dataId(), dataId(image), isOlderCopy());
         return register(
                 image,
                 context,
-                sameDirectory ? onSameDirectory : FormerOwner.DATA_GONE,
+                sameDirectory ? data.formerOwner() : FormerOwner.DATA_GONE,
                 old.losses(),
                 "Broker " + old.id() + " registered at " + endpoint()
                         + (sameDirectory
                                 ? ": a new process took over from the one of epoch " + old.epoch()
                                 : " with another storage directory")
-                        + (hasOtherData ? "; its data id has changed, so its replicas may lack writes" : "")
+                        + data.clause()
                         + Flapping.clause(old.id(), old.losses(), context.clockMs()));
+    }
+
+    private boolean isOlderCopy() {
+        return broker.hasDataStamp() && broker.getDataStamp() < lastDataStamp;
     }
 
     /** A process that names no data id keeps that of the last one, so that the next change of it is noticed. */
@@ -193,8 +194,9 @@ public record RegisterBroker(
                     ErrorCode.ALREADY_EXISTS,
                     "Process start " + broker.getStartNumber() + " of broker " + old.id() + " is older than "
                             + old.startNumber()
-                            + ", which is registered: a newer process on its log.dir, or on a copy, replaced it. If there was none, the "
-                            + "file 'starts' of its log.dir was lost and its clock set back: correct the clock. Then restart it.");
+                            + ", which is registered: a newer process on its log.dir, or on a copy, replaced it. If there was none, its "
+                            + "log.dir was restored from a backup or has lost the file 'starts': replace it with 'muster storage format "
+                            + "--force'. Then restart it.");
         }
         if (broker.getStartNumber() == old.startNumber() && old.startNumber() > 0) {
             throw new MusterException(

@@ -259,6 +259,7 @@ class ColocationTest {
                 Decider.record(owner, "", 100, "again"),
                 false,
                 Long.MAX_VALUE,
+                0,
                 List.of(LeadReport.newBuilder()
                         .setResourceId(suspect.resource().id())
                         .setPartition(partition)
