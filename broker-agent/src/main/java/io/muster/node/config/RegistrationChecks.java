@@ -2,6 +2,7 @@ package io.muster.node.config;
 
 import io.muster.config.BrokerKeys;
 import io.muster.metadata.image.broker.BrokerLimits;
+import io.muster.metadata.image.broker.CodeTags;
 import io.muster.rpc.v1.Registration;
 import java.util.Map;
 
@@ -21,7 +22,7 @@ final class RegistrationChecks {
         Map<String, String> endpoints = draft.find(BrokerKeys.ENDPOINTS).orElse(Map.of());
         int bytes = OTHER_BYTES
                 + Registration.newBuilder()
-                        .putAllTags(tags)
+                        .putAllTags(CodeTags.others(tags))
                         .putAllEndpoints(endpoints)
                         .setRack(draft.find(BrokerKeys.RACK).orElse(""))
                         .setApplicationVersion(draft.find(BrokerKeys.VERSION).orElse(""))

@@ -39,7 +39,8 @@ import org.springframework.util.ClassUtils;
  * <p>The application joins when its context is ready, the web server included, and hands its work over before any of that closes. A bean that takes
  * {@link Muster} or {@link MusterAdmin} makes it join while that bean is made; one that takes an {@code ObjectProvider} of them does not.
  *
- * <p>A {@link MusterCustomizer} bean declares resources.
+ * <p>A {@link MusterCustomizer} bean declares resources. A sole {@code Workload} bean gets those, whatever its name, unless a customizer calls
+ * {@link Muster.Builder#handles} or {@link Muster.Builder#handlesAll}.
  *
  * <p>A {@link DataDirectory} bean names the data of durable and replicated resources.
  *
@@ -71,9 +72,6 @@ public class MusterAutoConfiguration {
                 .shutdownHook(false); // Spring's own closes the context, and that closes the member in its turn
         meters.ifUnique(builder::meterRegistry);
         data.ifAvailable(builder::data);
-        if (workloads.size() == 1) {
-            builder.workloadName(workloads.keySet().iterator().next());
-        }
         customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
         scheduler.ifAvailable(methods -> methods.declareOn(builder, workloads.keySet()));
         try {

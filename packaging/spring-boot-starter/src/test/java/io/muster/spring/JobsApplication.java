@@ -50,7 +50,7 @@ public class JobsApplication {
         return new Job("reports");
     }
 
-    /** A sole bean that does not name its resources. */
+    /** A sole bean that takes any resource. */
     @Bean
     @Profile("orders")
     Workload orders() {
@@ -78,6 +78,6 @@ public class JobsApplication {
     @Bean
     @Profile("orders")
     MusterCustomizer resources() {
-        return member -> member.resource("orders", ResourceSpec.of(3, 1));
+        return member -> member.resource("orders", ResourceSpec.of(3, 1)).handlesAll();
     }
 }

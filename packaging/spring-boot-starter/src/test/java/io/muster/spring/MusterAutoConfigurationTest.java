@@ -28,7 +28,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.DisposableBean;
@@ -53,16 +52,16 @@ class MusterAutoConfigurationTest {
     Path dir;
 
     private final List<String> events = new CopyOnWriteArrayList<>();
-    private ApplicationContextRunner applications = new ApplicationContextRunner();
+    private ApplicationContextRunner withoutCustomizer = new ApplicationContextRunner();
+    private ApplicationContextRunner applications = withoutCustomizer;
 
     @BeforeEach
     void aClusterOfOne() {
         FreePorts ports = new FreePorts(new Random());
         String listener = "127.0.0.1:" + ports.next();
         String quorum = "127.0.0.1:" + ports.next();
-        applications = new ApplicationContextRunner()
+        withoutCustomizer = new ApplicationContextRunner()
                 .withConfiguration(AutoConfigurations.of(MusterAutoConfiguration.class))
-                .withBean("anyResource", MusterCustomizer.class, () -> Muster.Builder::handlesAll)
                 .withPropertyValues(
                         "muster.cluster-id=6f1c6c0e-53b5-4a57-9d0e-2f9a7a2d8f10",
                         "muster.node.id=1",
@@ -73,6 +72,7 @@ class MusterAutoConfigurationTest {
                         "muster.quorum.listener=" + quorum,
                         "muster.controller.quorum.voters=1@" + quorum,
                         "muster.controller.quorum.bootstrap.servers=" + listener);
+        applications = withoutCustomizer.withBean(MusterCustomizer.class, () -> Muster.Builder::handlesAll);
     }
 
     /** Tells what it is given, under a name of its own. */
@@ -237,24 +237,31 @@ class MusterAutoConfigurationTest {
         assertThat(events).endsWith("work releases orders/0", "server stops");
     }
 
-    @ParameterizedTest
-    @CsvSource({"invoices, false, true", "invoices, true, false", "work, false, false"})
-    @ExtendWith(OutputCaptureExtension.class)
-    void aSoleBeanThatIsNamedAfterAResourceWarnsOfAnother(
-            String bean, boolean namesBoth, boolean warns, CapturedOutput log) {
-        applications
-                .withBean(bean, Workload.class, () -> new Work("work"))
-                .withBean(
-                        MusterCustomizer.class,
-                        () -> namesBoth ? member -> member.handles("invoices", "cleanup") : member -> {})
+    @Test
+    void aSoleBeanGetsOnlyTheDeclaredResources() {
+        withoutCustomizer
+                .withBean("cleanup", Workload.class, () -> new Work("work"))
+                .withBean(MusterCustomizer.class, () -> member -> member.resource("invoices", ResourceSpec.of(1, 1)))
                 .run(application -> {
-                    create(application, "cleanup");
-                    create(application, "invoices");
-                    awaitEvent("work leads cleanup/0");
                     awaitEvent("work leads invoices/0");
-                    assertThat(log.getAll().contains("'muster resources delete cleanup'"))
-                            .isEqualTo(warns);
+                    assertThat(Answers.await(application
+                                            .getBean(MusterAdmin.class)
+                                            .listBrokers(ListBrokersRequest.getDefaultInstance()))
+                                    .getBrokers(0)
+                                    .getWorkload()
+                                    .getResourcesList())
+                            .containsExactly("invoices");
                 });
+    }
+
+    @Test
+    void theNameOfASoleBeanIsNoResource() {
+        withoutCustomizer
+                .withBean("orders", Workload.class, () -> new Work("work"))
+                .run(application -> assertThat(new MusterFailureAnalyzer()
+                                .analyze(application.getStartupFailure())
+                                .getDescription())
+                        .contains(".handles(\"orders\")", ".handlesAll()", "MusterCustomizer"));
     }
 
     @Test
@@ -272,7 +279,7 @@ class MusterAutoConfigurationTest {
 
     @Test
     void severalBeansShareTheWorkByTheirNames() {
-        applications
+        withoutCustomizer
                 .withBean("orders", Workload.class, () -> new Work("first"))
                 .withBean("payments", Workload.class, () -> new Work("second"))
                 .run(application -> {

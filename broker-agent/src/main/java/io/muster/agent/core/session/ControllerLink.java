@@ -297,7 +297,11 @@ public final class ControllerLink {
                 yield Optional.empty();
             }
             case DUPLICATE_NODE -> refusedForNow(ErrorCode.ALREADY_EXISTS, message, nowNs);
-            case BAD_REQUEST -> refusedForNow(ErrorCode.FAILED_PRECONDITION, message, nowNs);
+            case BAD_REQUEST ->
+                refusedForNow(
+                        ErrorCode.FAILED_PRECONDITION,
+                        Registrations.explainRefusal(settings, session.endpoints(), message),
+                        nowNs);
             case OVERLOADED, REFUSAL_CODE_UNSPECIFIED, UNRECOGNIZED -> {
                 pause(message, nowNs);
                 yield Optional.empty();

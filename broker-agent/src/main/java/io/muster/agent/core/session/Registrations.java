@@ -1,17 +1,14 @@
 package io.muster.agent.core.session;
 
 import io.muster.agent.core.base.AgentSettings;
-import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.broker.BrokerLimits;
-import io.muster.metadata.image.broker.HandledResources;
+import io.muster.metadata.image.broker.CodeTags;
 import io.muster.rpc.v1.Registration;
 import io.muster.text.OneLine;
 import java.util.Map;
 
 /** Builds the registration that begins each session. A broker whose registration is refused fails. Stateless. */
 public final class Registrations {
-    private static final SafeLogger LOG = SafeLogger.of(Registrations.class);
-
     private Registrations() {}
 
     /** @throws IllegalArgumentException if the controller would refuse a registration with these endpoints */
@@ -21,7 +18,12 @@ public final class Registrations {
                     throw new IllegalArgumentException("The endpoint '" + OneLine.of(name, 100)
                             + "' contains the control character " + OneLine.escape(control) + "; remove it.");
                 }));
-        int bytes = build(settings, endpoints, HandledResources.ALL).getSerializedSize();
+        int bytes = of(settings, endpoints).toBuilder()
+                .clearWorkload()
+                .clearTags()
+                .putAllTags(CodeTags.others(settings.tags()))
+                .build()
+                .getSerializedSize();
         if (bytes > BrokerLimits.REGISTRATION_BYTES_MAX) {
             throw new IllegalArgumentException("With these endpoints, the registration of broker " + settings.nodeId()
                     + " takes " + bytes + " bytes and the limit is " + BrokerLimits.REGISTRATION_BYTES_MAX
@@ -29,24 +31,16 @@ public final class Registrations {
         }
     }
 
-    /** Leaves out the names of the handled resources if the controller would refuse them. */
-    static Registration of(AgentSettings settings, Map<String, String> endpoints) {
-        Registration registration = build(settings, endpoints, settings.workload());
-        boolean fits = registration.getSerializedSize() <= BrokerLimits.REGISTRATION_BYTES_MAX
-                && settings.workload().names().stream().allMatch(OneLine::is);
-        if (fits || settings.workload().names().isEmpty()) {
-            return registration;
-        }
-        LOG.warn(
-                "Broker {} may be given any resource: the names of those that it handles exceed the {} bytes of a registration, or"
-                        + " have control characters. Use required tags instead.",
-                settings.nodeId(),
-                BrokerLimits.REGISTRATION_BYTES_MAX);
-        return build(settings, endpoints, HandledResources.ALL);
+    /** Adds the upgrade step to a controller's refusal, if a controller of 0.5.0 would refuse this registration for its size. */
+    static String explainRefusal(AgentSettings settings, Map<String, String> endpoints, String refusal) {
+        return of(settings, endpoints).getSerializedSize() <= BrokerLimits.REGISTRATION_BYTES_MAX
+                ? refusal
+                : "This member has more singleton jobs and resources than a controller of 0.5.0 accepts. If a voter still runs that"
+                        + " release, stop all nodes for the upgrade, and start them with the new one. The controller said: "
+                        + refusal;
     }
 
-    private static Registration build(
-            AgentSettings settings, Map<String, String> endpoints, HandledResources workload) {
+    static Registration of(AgentSettings settings, Map<String, String> endpoints) {
         Registration.Builder registration = Registration.newBuilder();
         settings.data().stamp().value().ifPresent(registration::setDataStamp);
         return registration
@@ -66,7 +60,7 @@ public final class Registrations {
                 .setMaxFormatLevel(settings.maxFormatLevel())
                 .setVersion(settings.version())
                 .putAllEndpoints(endpoints)
-                .setWorkload(workload.toRecord())
+                .setWorkload(settings.workload().toRecord())
                 .build();
     }
 }

@@ -23,6 +23,8 @@ import io.muster.metadata.image.MetadataSize;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.broker.BrokerLimits;
+import io.muster.metadata.image.broker.CodeTags;
+import io.muster.metadata.image.broker.HandledResources;
 import io.muster.metadata.image.broker.Losses;
 import io.muster.metadata.image.broker.RemovedBroker;
 import io.muster.metadata.record.Feature;
@@ -72,7 +74,7 @@ public record RegisterBroker(
 
     private static final String COPIED =
             "Stop one of them; each node needs its own node.id and a log.dir created by 'muster storage format'.";
-    /** Brokers that a cluster knows, those that are fenced among them; so their registrations take 80 MB at worst. */
+    /** Brokers that a cluster knows, those that are fenced among them; so their registrations take 80 MB at worst, beside the names that the quota limits. */
     public static final int MAX_BROKERS = 5_000;
 
     public RegisterBroker {
@@ -111,12 +113,7 @@ public record RegisterBroker(
         Broker old = image.broker(broker.getBrokerId()).orElse(null);
         if (old == null) {
             checkRoom(image);
-            context.quota()
-                    .checkNewBroker(
-                            image,
-                            broker.getBrokerId(),
-                            MetadataSize.ofRegistration(
-                                    broker.getHost(), broker.getRack(), broker.getTagsMap(), broker.getEndpointsMap()));
+            context.quota().checkNewBroker(image, broker.getBrokerId(), metadataBytes());
             return register(
                     image,
                     context,
@@ -129,6 +126,10 @@ public record RegisterBroker(
             checkLater(old);
         }
         checkReplaceable(image, old, sameDirectory);
+        if (broker.getSerializedSize() > BrokerLimits.REGISTRATION_BYTES_MAX
+                && metadataBytes() > MetadataSize.of(old)) {
+            context.quota().checkNewBroker(image, old.id(), metadataBytes() - MetadataSize.of(old));
+        }
         DataChange data = DataChange.of(old.dataId(), dataId(image), isOlderCopy());
         return register(
                 image,
@@ -176,6 +177,12 @@ public record RegisterBroker(
                             + ". Choose another node.id, or allow this one with 'muster brokers free-id " + removed.id()
                             + "'.");
         }
+    }
+
+    private long metadataBytes() {
+        return MetadataSize.ofRegistration(
+                        broker.getHost(), broker.getRack(), broker.getTagsMap(), broker.getEndpointsMap())
+                + MetadataSize.of(HandledResources.of(broker.getWorkload()));
     }
 
     private static void checkRoom(MetadataImage image) {
@@ -321,10 +328,21 @@ public record RegisterBroker(
         require(
                 broker.getApplicationVersion().length() <= BrokerLimits.VERSION_CHARS_MAX,
                 "broker.version is longer than " + BrokerLimits.VERSION_CHARS_MAX + " characters; shorten it");
+        long names = BrokerLimits.namesBytes(broker.getWorkload().getResourcesList(), broker.getTagsMap());
         require(
-                broker.getSerializedSize() <= BrokerLimits.REGISTRATION_BYTES_MAX,
-                "it takes " + broker.getSerializedSize() + " bytes and the limit is "
-                        + BrokerLimits.REGISTRATION_BYTES_MAX + "; shorten its tags and endpoints");
+                names <= BrokerLimits.NAMES_BYTES_MAX,
+                "the names of its singletons and resources take " + names + " bytes and the limit is "
+                        + BrokerLimits.NAMES_BYTES_MAX);
+        int bytes = broker.toBuilder()
+                .clearWorkload()
+                .clearTags()
+                .putAllTags(CodeTags.others(broker.getTagsMap()))
+                .build()
+                .getSerializedSize();
+        require(
+                bytes <= BrokerLimits.REGISTRATION_BYTES_MAX,
+                "it takes " + bytes + " bytes and the limit is " + BrokerLimits.REGISTRATION_BYTES_MAX
+                        + "; shorten its tags and endpoints");
     }
 
     private void checkLevel(int logs) {

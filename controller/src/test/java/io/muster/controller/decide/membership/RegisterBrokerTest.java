@@ -7,6 +7,7 @@ import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.handover.LeaseOver;
 import io.muster.error.ErrorCode;
 import io.muster.log.v1.CauseKind;
+import io.muster.metadata.image.broker.CodeTags;
 import io.muster.rpc.v1.Registration;
 import io.muster.rpc.v1.SetBrokerFenceRequest;
 import java.util.function.UnaryOperator;
@@ -191,6 +192,23 @@ class RegisterBrokerTest {
         refuse(b -> b.setPort(0), "port 0");
         refuse(b -> b.setCapacity(-5), "broker.capacity -5");
         refuse(b -> b.setRack("r".repeat(20_000)), "16384");
+        refuse(b -> withSingletons(b, 1_300), "singletons");
+        refuse(b -> withSingletons(b, 10).setRack("r".repeat(20_000)), "16384");
+    }
+
+    @Test
+    void aThousandSingletonsWithTheLongestNamesFit() {
+        decider.join(withSingletons(Decider.record(9).toBuilder(), 1_000).build());
+
+        assertThat(decider.image().broker(9).orElseThrow().workload().names()).hasSize(1_000);
+    }
+
+    private static Registration.Builder withSingletons(Registration.Builder broker, int count) {
+        for (int i = 0; i < count; i++) {
+            String name = "%0200d".formatted(i);
+            broker.putAllTags(CodeTags.of(name)).getWorkloadBuilder().addResources(name);
+        }
+        return broker;
     }
 
     private void refuse(UnaryOperator<Registration.Builder> change, String fact) {
