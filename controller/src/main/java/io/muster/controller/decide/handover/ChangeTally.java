@@ -68,11 +68,17 @@ public final class ChangeTally {
                         .build());
     }
 
-    /** The clause that records unclean elections in the history; empty if there were none. */
+    /** The clauses that record unclean elections in the history, and the copies that were compared; empty if there were none. */
     public String uncleanElections() {
-        return uncleanSlots.isEmpty()
+        String unclean = uncleanSlots.isEmpty()
                 ? ""
                 : "unclean election of " + uncleanPartitions() + ", with possible loss of the newest data";
+        String recoveries = recovered == 0
+                ? ""
+                : "the newest copy was elected for " + Sentences.count(recovered, "partition")
+                        + " after a restart; "
+                        + String.join("; ", recoveredCopies);
+        return Sentences.join(unclean, recoveries);
     }
 
     void revoked() {
@@ -113,11 +119,6 @@ public final class ChangeTally {
                 withoutFiles,
                 "partition",
                 "resumed without listed files, with possible loss of all data if the lists are complete");
-        String recoveries = recovered == 0
-                ? ""
-                : "the newest copy was elected for " + Sentences.count(recovered, "partition")
-                        + " after a restart; "
-                        + String.join("; ", recoveredCopies);
-        return Sentences.join(Sentences.join(String.join(", ", parts), uncleanElections()), recoveries);
+        return Sentences.join(String.join(", ", parts), uncleanElections());
     }
 }

@@ -20,8 +20,9 @@ import java.util.List;
  *
  * @param intact those that started without their files, and have lost no write otherwise
  * @param unflushed those that stopped uncleanly
+ * @param missing those that may have started without their files, after any kind of stop. A target always may have.
  */
-record LastComplete(List<Integer> intact, List<Integer> unflushed) {
+record LastComplete(List<Integer> intact, List<Integer> unflushed, List<Integer> missing) {
 
     static LastComplete of(MetadataImage image, PartitionState state) {
         int missing = state.missingMask();
@@ -35,7 +36,7 @@ record LastComplete(List<Integer> intact, List<Integer> unflushed) {
                     ? bit
                     : 0;
         }
-        return new LastComplete(ids(state, missing & ~unflushed), ids(state, unflushed));
+        return new LastComplete(ids(state, missing & ~unflushed), ids(state, unflushed), ids(state, missing));
     }
 
     private static List<Integer> ids(PartitionState state, int mask) {

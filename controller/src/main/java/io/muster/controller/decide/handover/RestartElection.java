@@ -127,7 +127,12 @@ final class RestartElection {
                 all.stream().filter(copy -> last.contains(copy.broker())).toList();
         return last.intact().isEmpty()
                 && (unflushed.stream().anyMatch(copy -> !copy.isEmpty(state))
-                        || unflushed.stream().allMatch(copy -> copy.mayHaveData() && !state.isMissing(copy.broker())));
+                        || unflushed.stream().allMatch(copy -> hasKeptFiles(last, copy)));
+    }
+
+    /** Empty files prove nothing if they may have been missing, because {@code prepare} creates them. */
+    private static boolean hasKeptFiles(LastComplete last, ReportedCopy copy) {
+        return copy.hasEntries() || (copy.mayHaveData() && !last.missing().contains(copy.broker()));
     }
 
     /** Only if one of the last complete replicas still has its log: otherwise far more than the unflushed writes could be lost. */
@@ -138,7 +143,7 @@ final class RestartElection {
                 .orElse(0);
         List<Integer> returned = brokers(reported.stream()
                 .filter(copy ->
-                        last.unflushed().contains(copy.broker()) && copy.end().hasPosition() && copy.mayHaveData())
+                        last.unflushed().contains(copy.broker()) && copy.end().hasPosition() && hasKeptFiles(last, copy))
                 .toList());
         return !returned.isEmpty()
                 && possibleHolders(state, last)

@@ -3,7 +3,9 @@ package io.muster.controller.decide.handover;
 import static io.muster.metadata.image.PartitionState.NONE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.controller.decide.Command;
 import io.muster.controller.decide.Decider;
+import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.PieceLimits;
 import io.muster.controller.decide.UncleanElections;
@@ -104,6 +106,51 @@ class MissingFilesTest {
         reports.endsAt(3, 5, 10);
 
         assertThat(leader()).isEqualTo(NONE);
+    }
+
+    /** A log from below format level 7 marks the last complete replica as the target, and does not say why it left the ready set. */
+    @Test
+    void aStoredTargetWithAnEmptyLogExplainsNoLoss() {
+        stop(DurableCluster.replicated(3, 1));
+        List.of(1, 2, 3).forEach(id -> restart(id, true, true));
+        store(cluster.at(0).edit().unflushed(1, false).unflushed(2, false).target(1).build());
+        List.of(1, 2).forEach(id -> reports.endsAt(id, 0, 0)); // prepare has created the files
+        reports.endsAt(3, 5, 10);
+        assertThat(leader()).isEqualTo(NONE);
+
+        reports.endsAt(1, 5, 20);
+        assertThat(leader()).isEqualTo(1);
+    }
+
+    private void store(PartitionState state) {
+        Command<Boolean> command = (image, context) -> {
+            PartitionTransitions transitions = new PartitionTransitions(image, context);
+            transitions.putUnprotected(state);
+            return Decision.of(CauseKind.READY_CHANGE, Decision.CONTROLLER, "Stored", transitions.records());
+        };
+        cluster.decider.run(command);
+    }
+
+    @Test
+    void recreatedFilesDoNotEndTheWaitForAReplicaThatIsDown() {
+        stop(DurableCluster.replicated(3, 1));
+        List.of(1, 2).forEach(id -> restart(id, true, false));
+        List.of(1, 2).forEach(id -> reports.endsAt(id, 0, 0)); // prepare has created the files
+        reports.silent.add(3);
+        cluster.decider.advance(3_600_000);
+
+        assertThat(leader()).isEqualTo(NONE);
+    }
+
+    @Test
+    void aBalanceRoundRecordsThePositionsOfItsElection() {
+        stopWritten();
+        List.of(1, 2, 3).forEach(id -> restart(id, true, true));
+        List.of(1, 2, 3).forEach(id -> reports.endsAt(id, 5, 10 + id));
+
+        cluster.decider.balance();
+
+        assertThat(history).anyMatch(sentence -> sentence.contains("broker 3 (epoch 5, position 13)"));
     }
 
     @ParameterizedTest
