@@ -3,14 +3,10 @@ package io.muster.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.muster.agent.Ownership;
 import io.muster.agent.Workload;
 import io.muster.cli.output.Screen;
-import io.muster.client.MusterAdmin;
+import io.muster.client.ResourceSpec;
 import io.muster.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -31,7 +27,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.LoggerFactory;
 import org.slf4j.MDC;
 
 /** The commands that look at a cluster, against real nodes. */
@@ -69,31 +64,20 @@ class OperatorToolsTest {
     }
 
     @Test
-    void growingAResourceWarnsThatKeysMove() throws IOException {
-        String warning = "Adding partitions to orders maps existing keys to other partitions";
-        ListAppender<ILoggingEvent> log = new ListAppender<>();
-        Logger logger = (Logger) LoggerFactory.getLogger(MusterAdmin.class);
-        log.start();
-        logger.setLevel(Level.WARN);
-        logger.addAppender(log);
-        try {
-            assertThat(muster("resources alter orders --partitions 3 --dry-run").out())
-                    .contains(warning);
-            assertThat(muster("resources alter orders --partitions 2").err()).isEmpty();
-            assertThat(muster("resources alter orders --weight 50").err()).isEmpty();
-            assertThat(muster("resources alter orders --partitions 3").err()).contains("Warning: " + warning);
-            String plan = muster("resources alter orders --partitions 4 --dry-run -o json")
-                    .out();
-            assertThat(muster("plan apply " + Files.writeString(dir.resolve("plan.json"), plan))
-                            .err())
-                    .contains("Warning: " + warning);
-        } finally {
-            logger.detachAppender(log);
-            logger.setLevel(null);
-        }
-        assertThat(log.list)
-                .hasSize(2)
-                .allMatch(event -> event.getFormattedMessage().startsWith(warning));
+    void aDurableResourceGrowsOnlyWithConsent() throws IOException {
+        cluster.create("store", ResourceSpec.of(2, 1).durable());
+        String grow = "resources alter store --partitions ";
+        assertThat(muster("resources alter orders --partitions 3").code()).isZero();
+
+        assertThat(muster(grow + "3").err()).contains(grow + "3 --accept-remap");
+        assertThat(muster(grow + "3 --dry-run").err()).contains("--accept-remap");
+        assertThat(muster(grow + "3 --accept-remap").code()).isZero();
+
+        String plan = muster(grow + "4 --accept-remap --dry-run -o json").out();
+        Path file = dir.resolve("plan.json");
+        String withoutConsent = plan.replaceAll(",\\s*\"acceptRemap\": true", "");
+        assertThat(muster("plan apply " + Files.writeString(file, withoutConsent)).err()).contains("--accept-remap");
+        assertThat(muster("plan apply " + Files.writeString(file, plan)).out()).contains("store has 4 partitions");
     }
 
     @Test

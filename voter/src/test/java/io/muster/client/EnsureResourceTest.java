@@ -118,9 +118,21 @@ class EnsureResourceTest {
             assertThat(applied.getPropertiesMap()).isEqualTo(tuned.properties());
             assertThat(new ResourceChange(applied, tuned).requests()).isEmpty();
 
-            ResourceInfo grown = Answers.await(
-                    admin.applyResource("tuned", ResourceSpec.of(5, 1).durable()));
-            assertThat(grown).isEqualTo(created.toBuilder().setPartitions(5).build());
+            assertThat(Answers.await(admin.applyResource("tuned", plain))).isEqualTo(created);
+        }
+    }
+
+    @Test
+    void onlyAStatelessResourceGrowsWithoutConsent() {
+        try (MusterAdmin admin = connect(SOON)) {
+            Answers.await(admin.applyResource("cache", ResourceSpec.of(2, 1)));
+            assertThat(Answers.await(admin.applyResource("cache", ResourceSpec.of(5, 1))).getPartitions()).isEqualTo(5);
+
+            Answers.await(admin.applyResource("store", ResourceSpec.of(2, 1).durable()));
+            assertThatThrownBy(() -> Answers.await(admin.applyResource("store", ResourceSpec.of(5, 1).durable())))
+                    .hasMessageContaining("setAcceptRemap(true)");
+            assertThatThrownBy(() -> Answers.await(admin.growResource("store", 5)))
+                    .hasMessageContaining("setAcceptRemap(true)");
         }
     }
 

@@ -22,7 +22,6 @@ import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
-import io.muster.metadata.image.resource.KeyMoves;
 import io.muster.metadata.image.resource.Resource;
 import io.muster.rpc.v1.AlterResourceRequest;
 import io.muster.rpc.v1.ForecastReply;
@@ -180,7 +179,7 @@ public final class Forecast {
         cluster.decide(AlterResource.of(request));
         Resource resource = KnownResources.resource(old, request.getName());
         if (request.getPartitions() > resource.partitions()) {
-            notes.add(KeyMoves.warning(resource.name()));
+            notes.add("Adding partitions to " + resource.name() + " maps existing keys to other partitions.");
         }
         String effect =
                 SetPolicy.effectOnWrites(old, resource, KnownResources.resource(cluster.image(), request.getName()));

@@ -61,7 +61,10 @@ public sealed interface AdminShortcuts permits MusterAdmin {
     /** See {@link MusterAdmin#alterResource(AlterResourceRequest)}. */
     CompletionStage<CreateResourceReply> alterResource(AlterResourceRequest request);
 
-    /** Increases the partition count of a resource to {@code total}. Existing keys then map to other partitions. */
+    /**
+     * Increases the partition count of a stateless resource to {@code total}. Existing keys then map to other partitions. A durable resource
+     * needs the consent of {@link MusterAdmin#alterResource}.
+     */
     default CompletionStage<CreateResourceReply> growResource(String name, int total) {
         return alterResource(AlterResourceRequest.newBuilder()
                 .setName(name)

@@ -130,7 +130,7 @@ final class EnsureResourceCall {
     private ResourceInfo checked(ResourceInfo found) {
         refuseIfAny(
                 spec.differences(found),
-                "MusterAdmin.applyResource or 'muster resources alter' adds partitions; for other changes, delete the resource first.");
+                "'muster resources alter' adds partitions, as does MusterAdmin.applyResource for a stateless resource; for other changes, delete the resource first.");
         List<String> differences = new ResourceChange(found, spec).differences();
         if (!differences.isEmpty()) {
             LOG.warn(

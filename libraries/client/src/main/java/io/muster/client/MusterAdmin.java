@@ -168,6 +168,7 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
      *
      * <p>Fails with FAILED_PRECONDITION and changes nothing if the spec has fewer partitions, or another state, ownership or replication.
      * More partitions move keys between partitions. They are added in a second change, so the other settings stay applied if that is refused.
+     * It is always refused for a durable resource, which grows only by {@link #alterResource}.
      *
      * @since 0.2.0
      */
@@ -195,13 +196,15 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
                 (stub, sent) -> PolicyLevel.checked(stub, request.getFailures()).createResource(sent));
     }
 
-    /** Changes a resource's partition count, replica count or policy. Adding partitions moves keys, and logs a warning. */
+    /**
+     * Changes a resource's partition count, replica count or policy. Adding partitions maps existing keys to other partitions, without their
+     * data. So for a durable resource it fails with FAILED_PRECONDITION, unless the request has {@code setAcceptRemap(true)}.
+     */
     @Override
     public CompletionStage<CreateResourceReply> alterResource(AlterResourceRequest request) {
         return calls.change(
                 request,
-                (stub, sent) -> GrowthWarning.logged(
-                        sent, PolicyLevel.checked(stub, request.getFailures()).alterResource(sent)));
+                (stub, sent) -> PolicyLevel.checked(stub, request.getFailures()).alterResource(sent));
     }
 
     /** Deletes a resource and its partitions. */

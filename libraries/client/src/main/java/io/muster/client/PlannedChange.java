@@ -38,11 +38,8 @@ final class PlannedChange {
                 applied.setResource(stub.createResource(
                         change.getCreation().toBuilder().setOptions(options).build()));
             case ALTERATION ->
-                applied.setResource(GrowthWarning.logged(
-                        change.getAlteration(),
-                        stub.alterResource(change.getAlteration().toBuilder()
-                                .setOptions(options)
-                                .build())));
+                applied.setResource(stub.alterResource(
+                        change.getAlteration().toBuilder().setOptions(options).build()));
             case SETTINGS ->
                 applied.setChange(stub.setSettings(
                         change.getSettings().toBuilder().setOptions(options).build()));

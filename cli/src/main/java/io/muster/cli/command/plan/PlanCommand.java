@@ -61,10 +61,6 @@ public final class PlanCommand extends GroupCommand {
                 if (applied.hasOperation()) {
                     return begun.follow(applied.getOperation(), admin, spec.commandLine(), asJson);
                 }
-                AlterResourceCommand.warnOfGrowth(
-                        plan.getSuppositions(0).getAlteration(),
-                        applied.getResource(),
-                        spec.commandLine().getErr());
                 out.println(asJson ? json(applied) : sentence(applied));
                 out.flush();
                 return ExitCodes.OK;

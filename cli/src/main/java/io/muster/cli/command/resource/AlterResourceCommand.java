@@ -3,9 +3,7 @@ package io.muster.cli.command.resource;
 import io.muster.cli.command.ChangeArguments;
 import io.muster.cli.command.ClusterCommand;
 import io.muster.cli.command.resource.ResourcesCommand.Proof;
-import io.muster.client.Answers;
 import io.muster.client.MusterAdmin;
-import io.muster.metadata.image.resource.KeyMoves;
 import io.muster.rpc.v1.AlterResourceRequest;
 import io.muster.rpc.v1.CreateResourceReply;
 import io.muster.rpc.v1.Supposition;
@@ -15,7 +13,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
@@ -42,6 +39,11 @@ public final class AlterResourceCommand extends ClusterCommand<CreateResourceRep
             description = "New number of partitions; it cannot decrease. Existing keys then map to other partitions. "
                     + "Cannot be combined with other changes.")
     private @Nullable Integer partitions;
+
+    @Option(
+            names = "--accept-remap",
+            description = "Add partitions to a durable resource, although existing keys then map to partitions that lack their data.")
+    private boolean acceptsRemap;
 
     @Option(names = "--replicas", paramLabel = "R", description = "New number of replicas per partition.")
     private @Nullable Integer replicas;
@@ -125,7 +127,7 @@ public final class AlterResourceCommand extends ClusterCommand<CreateResourceRep
         AlterResourceRequest.Builder request =
                 AlterResourceRequest.newBuilder().setName(name).setOptions(change.toOptions());
         if (partitions != null) {
-            request.setPartitions(partitions);
+            request.setPartitions(partitions).setAcceptRemap(acceptsRemap);
         }
         if (replicas != null) {
             request.setReplicas(replicas);
@@ -159,17 +161,7 @@ public final class AlterResourceCommand extends ClusterCommand<CreateResourceRep
 
     @Override
     protected CompletionStage<CreateResourceReply> ask(MusterAdmin admin) {
-        CreateResourceReply reply = Answers.await(admin.alterResource(request()));
-        warnOfGrowth(request(), reply, err());
-        return CompletableFuture.completedStage(reply);
-    }
-
-    /** Warns that keys move if the request has added partitions. */
-    public static void warnOfGrowth(AlterResourceRequest request, CreateResourceReply reply, PrintWriter err) {
-        if (request.hasPartitions() && reply.getOffset() >= 0) {
-            err.println("Warning: " + KeyMoves.warning(request.getName()));
-            err.flush();
-        }
+        return admin.alterResource(request());
     }
 
     @Override

@@ -436,7 +436,7 @@ class AllocationTest {
         join("a", "a", "a");
         decider.pieceBytes(40);
         create("orders", 12, 2, "");
-        alter("orders", request -> request.setPartitions(30));
+        alter("orders", request -> request.setPartitions(30).setAcceptRemap(true));
         decider.settle();
         decider.fence(1, CauseKind.PROOF_OF_DEATH);
         decider.advance(Decider.DELAY_MS);

@@ -83,7 +83,7 @@ class ForgottenCopiesTest {
 
     @Test
     void aResourceDoesNotGrowWhileABrokerThatMayHoldItsLostPartitionsIsDown() {
-        AlterResourceRequest.Builder grow = AlterResourceRequest.newBuilder().setPartitions(2);
+        AlterResourceRequest.Builder grow = AlterResourceRequest.newBuilder().setPartitions(2).setAcceptRemap(true);
         reports(first);
         reports(second);
         resumeFromFirst();
@@ -98,7 +98,7 @@ class ForgottenCopiesTest {
         resumeFromFirst();
         cluster.decider.pieceBytes(40);
         cluster.decider.runOnePiece(new AlterResource(
-                AlterResourceRequest.newBuilder().setName("d").setPartitions(50).build()));
+                AlterResourceRequest.newBuilder().setName("d").setPartitions(50).setAcceptRemap(true).build()));
         cluster.restore(cluster.decider.image());
         FakeReports restored = new FakeReports(cluster);
         List.of(1, 2, 3).forEach(cluster::unfence);

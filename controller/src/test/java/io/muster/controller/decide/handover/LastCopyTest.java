@@ -559,7 +559,7 @@ class LastCopyTest {
         c.pause(false);
         c.decider.balance();
 
-        c.alter(AlterResourceRequest.newBuilder().setPartitions(3));
+        c.alter(AlterResourceRequest.newBuilder().setPartitions(3).setAcceptRemap(true));
 
         assertThat(c.decider.partitions()).hasSize(3).allMatch(state -> state.leader() != NONE);
     }
@@ -570,7 +570,7 @@ class LastCopyTest {
         c.decider.pieceBytes(64);
         assertThat(c.decider.runOnePiece(AlterResource.of(AlterResourceRequest.newBuilder()
                         .setName("d")
-                        .setPartitions(100)
+                        .setPartitions(100).setAcceptRemap(true)
                         .build())))
                 .isNotNull();
         c.restore(c.decider.image());

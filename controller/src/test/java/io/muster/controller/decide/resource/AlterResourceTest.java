@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.muster.controller.decide.Command;
 import io.muster.controller.decide.Decider;
+import io.muster.log.v1.FailurePolicy;
+import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.ImageLoader;
 import io.muster.metadata.image.ImageWriter;
 import io.muster.metadata.image.MetadataImage;
@@ -13,10 +15,13 @@ import io.muster.metadata.image.resource.Resource;
 import io.muster.rpc.v1.AlterResourceRequest;
 import io.muster.rpc.v1.ChangeReply;
 import io.muster.rpc.v1.CreateResourceReply;
+import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.DeleteResourceRequest;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class AlterResourceTest {
     private final Decider decider = Decider.cluster(4);
@@ -51,6 +56,27 @@ class AlterResourceTest {
             assertThat(decider.replicas(id)).isEqualTo(26);
             assertThat(decider.leaders(id)).isEqualTo(13);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aDurableResourceGrowsOnlyWithConsent(boolean isReplicated) {
+        decider.run(new CreateResource(CreateResourceRequest.newBuilder()
+                .setName("store")
+                .setPartitions(2)
+                .setReplicas(2)
+                .setStateKind(StateKind.STATE_DURABLE)
+                .setFailures(FailurePolicy.newBuilder().setReplicated(isReplicated))
+                .build()));
+        AlterResource grow = partitions("store", 3);
+
+        assertThatThrownBy(() -> decider.run(grow))
+                .hasMessageContainingAll("alter store --partitions 3 --accept-remap", "setAcceptRemap(true)", "0.6.0");
+        decider.run(partitions("store", 2));
+        assertThat(resource("store").partitions()).isEqualTo(2);
+
+        decider.run(new AlterResource(grow.request().toBuilder().setAcceptRemap(true).build()));
+        assertThat(resource("store").partitions()).isEqualTo(3);
     }
 
     @Test

@@ -216,7 +216,7 @@ final class ResourceOrders {
                     AlterResourceRequest.newBuilder()
                             .setName(resource.name())
                             .setPartitions(
-                                    Math.min(partitionsMax(resource), resource.partitions() + random.nextInt(10))),
+                                    Math.min(partitionsMax(resource), resource.partitions() + random.nextInt(10))).setAcceptRemap(resource.isDurable()),
                     requests.options());
         }
     }
