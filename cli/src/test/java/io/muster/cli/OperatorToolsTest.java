@@ -76,7 +76,9 @@ class OperatorToolsTest {
         String plan = muster(grow + "4 --accept-remap --dry-run -o json").out();
         Path file = dir.resolve("plan.json");
         String withoutConsent = plan.replaceAll(",\\s*\"acceptRemap\": true", "");
-        assertThat(muster("plan apply " + Files.writeString(file, withoutConsent)).err()).contains("--accept-remap");
+        assertThat(muster("plan apply " + Files.writeString(file, withoutConsent))
+                        .err())
+                .contains("--accept-remap");
         assertThat(muster("plan apply " + Files.writeString(file, plan)).out()).contains("store has 4 partitions");
     }
 

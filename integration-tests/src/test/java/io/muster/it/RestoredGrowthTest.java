@@ -168,7 +168,8 @@ class RestoredGrowthTest {
             Answers.await(admin.backup(dir.resolve("before")));
             Answers.await(admin.alterResource(AlterResourceRequest.newBuilder()
                     .setName("d")
-                    .setPartitions(6).setAcceptRemap(true)
+                    .setPartitions(6)
+                    .setAcceptRemap(true)
                     .build()));
             await().atMost(TIMEOUT).until(() -> served() == 6);
             await().atMost(TIMEOUT)

@@ -126,10 +126,13 @@ class EnsureResourceTest {
     void onlyAStatelessResourceGrowsWithoutConsent() {
         try (MusterAdmin admin = connect(SOON)) {
             Answers.await(admin.applyResource("cache", ResourceSpec.of(2, 1)));
-            assertThat(Answers.await(admin.applyResource("cache", ResourceSpec.of(5, 1))).getPartitions()).isEqualTo(5);
+            assertThat(Answers.await(admin.applyResource("cache", ResourceSpec.of(5, 1)))
+                            .getPartitions())
+                    .isEqualTo(5);
 
             Answers.await(admin.applyResource("store", ResourceSpec.of(2, 1).durable()));
-            assertThatThrownBy(() -> Answers.await(admin.applyResource("store", ResourceSpec.of(5, 1).durable())))
+            assertThatThrownBy(() -> Answers.await(
+                            admin.applyResource("store", ResourceSpec.of(5, 1).durable())))
                     .hasMessageContaining("setAcceptRemap(true)");
             assertThatThrownBy(() -> Answers.await(admin.growResource("store", 5)))
                     .hasMessageContaining("setAcceptRemap(true)");

@@ -333,8 +333,9 @@ class ReplicaLimitTest {
                 decider.run(AlterResource.of(
                         alter.setReplicas(1 + random.nextInt(3)).build()));
             case 4 ->
-                decider.run(AlterResource.of(
-                        alter.setPartitions(8 + random.nextInt(8)).setAcceptRemap(true).build()));
+                decider.run(AlterResource.of(alter.setPartitions(8 + random.nextInt(8))
+                        .setAcceptRemap(true)
+                        .build()));
             case 5, 6, 7 -> {
                 if (decider.broker(id).isFenced()) {
                     join(id, Math.max(1, decider.replicas(id) + random.nextInt(-2, 8)), "rack" + id % 3);

@@ -42,7 +42,8 @@ public final class AlterResourceCommand extends ClusterCommand<CreateResourceRep
 
     @Option(
             names = "--accept-remap",
-            description = "Add partitions to a durable resource, although existing keys then map to partitions that lack their data.")
+            description =
+                    "Add partitions to a durable resource, although existing keys then map to partitions that lack their data.")
     private boolean acceptsRemap;
 
     @Option(names = "--replicas", paramLabel = "R", description = "New number of replicas per partition.")

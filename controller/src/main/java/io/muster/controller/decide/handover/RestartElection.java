@@ -142,8 +142,9 @@ final class RestartElection {
                 .max()
                 .orElse(0);
         List<Integer> returned = brokers(reported.stream()
-                .filter(copy ->
-                        last.unflushed().contains(copy.broker()) && copy.end().hasPosition() && hasKeptFiles(last, copy))
+                .filter(copy -> last.unflushed().contains(copy.broker())
+                        && copy.end().hasPosition()
+                        && hasKeptFiles(last, copy))
                 .toList());
         return !returned.isEmpty()
                 && possibleHolders(state, last)

@@ -53,10 +53,12 @@ public record AlterResource(AlterResourceRequest request) implements AdminComman
                 .check(image, MetadataSize.of(old.withPartitions(wanted)) - MetadataSize.of(old), refusal()::message);
         if (old.isDurable() && !request.getAcceptRemap()) {
             throw refusal()
-                    .conflict("it is durable, and more partitions would map existing keys to partitions that lack their data. "
-                            + "If the application moves that data or does not depend on keys, run 'muster resources alter "
-                            + old.name() + " --partitions " + wanted + " --accept-remap', or call MusterAdmin.alterResource "
-                            + "with setAcceptRemap(true); both need Muster 0.6.0 or later");
+                    .conflict(
+                            "it is durable, and more partitions would map existing keys to partitions that lack their data. "
+                                    + "If the application moves that data or does not depend on keys, run 'muster resources alter "
+                                    + old.name() + " --partitions " + wanted
+                                    + " --accept-remap', or call MusterAdmin.alterResource "
+                                    + "with setAcceptRemap(true); both need Muster 0.6.0 or later");
         }
         return grow(image, context, old, wanted);
     }

@@ -83,7 +83,8 @@ class ForgottenCopiesTest {
 
     @Test
     void aResourceDoesNotGrowWhileABrokerThatMayHoldItsLostPartitionsIsDown() {
-        AlterResourceRequest.Builder grow = AlterResourceRequest.newBuilder().setPartitions(2).setAcceptRemap(true);
+        AlterResourceRequest.Builder grow =
+                AlterResourceRequest.newBuilder().setPartitions(2).setAcceptRemap(true);
         reports(first);
         reports(second);
         resumeFromFirst();
@@ -97,8 +98,11 @@ class ForgottenCopiesTest {
         List.of(1, 2, 3).forEach(this::reports);
         resumeFromFirst();
         cluster.decider.pieceBytes(40);
-        cluster.decider.runOnePiece(new AlterResource(
-                AlterResourceRequest.newBuilder().setName("d").setPartitions(50).setAcceptRemap(true).build()));
+        cluster.decider.runOnePiece(new AlterResource(AlterResourceRequest.newBuilder()
+                .setName("d")
+                .setPartitions(50)
+                .setAcceptRemap(true)
+                .build()));
         cluster.restore(cluster.decider.image());
         FakeReports restored = new FakeReports(cluster);
         List.of(1, 2, 3).forEach(cluster::unfence);

@@ -570,7 +570,8 @@ class LastCopyTest {
         c.decider.pieceBytes(64);
         assertThat(c.decider.runOnePiece(AlterResource.of(AlterResourceRequest.newBuilder()
                         .setName("d")
-                        .setPartitions(100).setAcceptRemap(true)
+                        .setPartitions(100)
+                        .setAcceptRemap(true)
                         .build())))
                 .isNotNull();
         c.restore(c.decider.image());

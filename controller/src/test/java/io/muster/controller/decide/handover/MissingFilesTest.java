@@ -113,7 +113,12 @@ class MissingFilesTest {
     void aStoredTargetWithAnEmptyLogExplainsNoLoss() {
         stop(DurableCluster.replicated(3, 1));
         List.of(1, 2, 3).forEach(id -> restart(id, true, true));
-        store(cluster.at(0).edit().unflushed(1, false).unflushed(2, false).target(1).build());
+        store(cluster.at(0)
+                .edit()
+                .unflushed(1, false)
+                .unflushed(2, false)
+                .target(1)
+                .build());
         List.of(1, 2).forEach(id -> reports.endsAt(id, 0, 0)); // prepare has created the files
         reports.endsAt(3, 5, 10);
         assertThat(leader()).isEqualTo(NONE);

@@ -75,7 +75,8 @@ class AlterResourceTest {
         decider.run(partitions("store", 2));
         assertThat(resource("store").partitions()).isEqualTo(2);
 
-        decider.run(new AlterResource(grow.request().toBuilder().setAcceptRemap(true).build()));
+        decider.run(new AlterResource(
+                grow.request().toBuilder().setAcceptRemap(true).build()));
         assertThat(resource("store").partitions()).isEqualTo(3);
     }
 

@@ -216,7 +216,8 @@ final class ResourceOrders {
                     AlterResourceRequest.newBuilder()
                             .setName(resource.name())
                             .setPartitions(
-                                    Math.min(partitionsMax(resource), resource.partitions() + random.nextInt(10))).setAcceptRemap(resource.isDurable()),
+                                    Math.min(partitionsMax(resource), resource.partitions() + random.nextInt(10)))
+                            .setAcceptRemap(resource.isDurable()),
                     requests.options());
         }
     }
