@@ -110,7 +110,7 @@ class StatusPageIT {
     }
 
     private static void browse(Browser browser, ProcessCluster cluster, String page) throws IOException {
-        muster(cluster, "resources create heavy --partitions 3 --replicas 1 --weight 700 --property note=<b>text</b>");
+        muster(cluster, "resources create heavy --partitions 3 --replicas 1 --weight 700 --property <b>note</b>=text");
         browser.open(page + "#/?load=replicas");
         browser.sees("#load", "Replicas by weight", "207");
         browser.open("about:blank");
@@ -122,7 +122,7 @@ class StatusPageIT {
         browser.press("Resources");
         browser.press("heavy");
         browser.sees("#resource", "Weight 700", "Replicas 1");
-        browser.sees("#properties", "note <b>text</b>");
+        browser.sees("#properties", "<b>note</b> REDACTED");
         browser.open(page + "#/partitions/orders");
         browser.sees("#partition-list", "orders/0", "orders/49");
         browser.press("Next");

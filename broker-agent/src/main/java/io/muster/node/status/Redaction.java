@@ -5,9 +5,16 @@ import com.google.protobuf.Message;
 import io.muster.rpc.v1.ResourceInfo;
 import io.muster.text.Secrets;
 import java.util.List;
+import java.util.regex.Pattern;
 
-/** Removes {@link Secrets} from the messages that the HTTP port serves, because it needs no login. Stateless. */
+/**
+ * Removes {@link Secrets} and the values of all resource properties from the messages that the HTTP port serves, because it needs no login.
+ * Stateless.
+ */
 final class Redaction {
+    /** The log stores the description of a change as text. A value may contain anything, so the rest of that text goes too. */
+    private static final Pattern CHANGED_PROPERTIES = Pattern.compile("(?s)(\\bnow has (?:.*?, )??properties ).*");
+
     private Redaction() {}
 
     /** Covers every string, because older brokers and older log entries have not redacted theirs. */
@@ -20,7 +27,7 @@ final class Redaction {
             }
         }
         if (redacted instanceof ResourceInfo.Builder resource) {
-            resource.putAllProperties(Secrets.redact(resource.getPropertiesMap()));
+            List.copyOf(resource.getPropertiesMap().keySet()).forEach(key -> resource.putProperties(key, Secrets.REDACTED));
         }
         return redacted.build();
     }
@@ -29,6 +36,10 @@ final class Redaction {
         if (value instanceof List<?> list) {
             return list.stream().map(Redaction::ofValue).toList();
         }
-        return value instanceof Message message ? of(message) : Secrets.redact((String) value);
+        return value instanceof Message message ? of(message) : ofText((String) value);
+    }
+
+    private static String ofText(String text) {
+        return Secrets.redact(CHANGED_PROPERTIES.matcher(text).replaceFirst("$1" + Secrets.REDACTED));
     }
 }

@@ -7,7 +7,9 @@ import java.util.regex.Pattern;
 
 /** Redacts passwords and similar values. It recognizes them by their key or their place in a URL, never by the value. Stateless. */
 public final class Secrets {
-    private static final String REDACTED = "REDACTED";
+    /** Stands in place of a value that is not shown. */
+    public static final String REDACTED = "REDACTED";
+
     private static final String WORD =
             "(?:passw(?:or)?d?|passphrase|pwd|secret|token|credential|authorization|(?:api|access|private|secret).?key)";
     private static final Pattern KEY = Pattern.compile("(?i)" + WORD);
