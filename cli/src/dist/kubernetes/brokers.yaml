@@ -2,7 +2,7 @@
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: muster-broker
+  name: muster-broker-config
 data:
   node.properties: |
     cluster.name=${CLUSTER_ID:${CLUSTER_NAME}}
@@ -13,7 +13,11 @@ data:
     advertised.listener=[${POD_IP}]:9090
     http.listener=0.0.0.0:9091
     controller.quorum.bootstrap.servers=muster-1.muster:9090,muster-2.muster:9090,muster-3.muster:9090
-    security.mode=off
+    security.mode=required
+    security.shared.identity=spiffe://cluster.local/muster
+    security.key.file=/etc/tls/tls.key
+    security.certificate.file=/etc/tls/tls.crt
+    security.ca.file=/etc/tls/ca.crt
     broker.leave.on.shutdown=true
     shutdown.timeout.ms=60000
 ---
@@ -42,8 +46,14 @@ spec:
             - sh
             - -ec
             - |
+              if [ "$MUSTER_SECURITY_MODE" != off ]; then # a certificate cannot cover all pod addresses, but their DNS names
+                export MUSTER_ADVERTISED_LISTENER="$(echo "$POD_IP" | sed 's/[.:]/-/g').$POD_NAMESPACE.pod:9090"
+              fi
               exec muster node -c /etc/muster/node.properties
           env:
+            - name: POD_NAMESPACE
+              valueFrom:
+                fieldRef: {fieldPath: metadata.namespace}
             - name: POD_IP
               valueFrom:
                 fieldRef: {fieldPath: status.podIP}
@@ -53,6 +63,12 @@ spec:
             - name: CLUSTER_ID # instead of the name, for a cluster that was formatted with an id
               valueFrom:
                 configMapKeyRef: {name: muster-cluster, key: id, optional: true}
+            - name: MUSTER_SECURITY_MODE # set only by overlays/plaintext.yaml
+              valueFrom:
+                configMapKeyRef: {name: muster-security, key: mode, optional: true}
+            - name: MUSTER_SECURITY_DIAL_TLS
+              valueFrom:
+                configMapKeyRef: {name: muster-security, key: dial-tls, optional: true}
             - {name: MUSTER_LOG_FORMAT, value: json}
             - {name: MUSTER_HEAP_OPTS, value: "-Xms256m -Xmx512m"} # at most half of the memory limit
             # A JMX port or a Java agent goes into MUSTER_NODE_OPTS: commands in this container inherit MUSTER_OPTS.
@@ -75,8 +91,11 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /var/lib/muster}
             - {name: config, mountPath: /etc/muster}
+            - {name: tls, mountPath: /etc/tls}
       volumes:
         - name: data
           emptyDir: {}
         - name: config
-          configMap: {name: muster-broker}
+          configMap: {name: muster-broker-config}
+        - name: tls
+          secret: {secretName: muster-broker-tls, optional: true} # from certificates.yaml; absent with the plaintext overlay

@@ -2,7 +2,7 @@
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: muster
+  name: muster-config
 data:
   # Pods 1 to 3 are voters and brokers, and further pods are brokers only. Do not set process.roles.
   node.properties: |
@@ -14,7 +14,11 @@ data:
     quorum.listener=0.0.0.0:9093
     controller.quorum.voters=1@muster-1.muster:9093,2@muster-2.muster:9093,3@muster-3.muster:9093
     controller.quorum.bootstrap.servers=muster-1.muster.${POD_NAMESPACE}.svc:9090,muster-2.muster.${POD_NAMESPACE}.svc:9090,muster-3.muster.${POD_NAMESPACE}.svc:9090
-    security.mode=off
+    security.mode=required
+    security.shared.identity=spiffe://cluster.local/muster
+    security.key.file=/etc/tls/tls.key
+    security.certificate.file=/etc/tls/tls.crt
+    security.ca.file=/etc/tls/ca.crt
     broker.forget.after.ms=600000
 ---
 apiVersion: v1
@@ -88,6 +92,13 @@ spec:
             - name: CLUSTER_ID # instead of the name, for a cluster that was formatted with an id
               valueFrom:
                 configMapKeyRef: {name: muster-cluster, key: id, optional: true}
+            - name: MUSTER_SECURITY_MODE # set only by overlays/plaintext.yaml
+              valueFrom:
+                configMapKeyRef: {name: muster-security, key: mode, optional: true}
+            - name: MUSTER_SECURITY_DIAL_TLS
+              valueFrom:
+                configMapKeyRef: {name: muster-security, key: dial-tls, optional: true}
+            - {name: MUSTER_CONFIG, value: /etc/muster/node.properties} # for commands in this container
             - {name: MUSTER_LOG_FORMAT, value: json}
             - {name: MUSTER_HEAP_OPTS, value: "-Xms256m -Xmx512m"} # at most half of the memory limit
             # A JMX port or a Java agent goes into MUSTER_NODE_OPTS: commands in this container inherit MUSTER_OPTS.
@@ -123,9 +134,12 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /var/lib/muster}
             - {name: config, mountPath: /etc/muster}
+            - {name: tls, mountPath: /etc/tls}
       volumes:
         - name: config
-          configMap: {name: muster}
+          configMap: {name: muster-config}
+        - name: tls
+          secret: {secretName: muster-tls, optional: true} # from certificates.yaml; absent with the plaintext overlay
   volumeClaimTemplates:
     - metadata:
         name: data

@@ -8,17 +8,28 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What can be run of the manifest without Kubernetes: its config file, command, probes and hook, with names that resolve late. */
 @Tag("package")
 class KubernetesIT {
+    /** In place of cert-manager, which {@code ManifestsIT} imitates. */
+    private static final String CERTIFICATES = """
+            sed -i 's#spiffe://cluster.local/muster#spiffe://muster/node/0#' config broker-config
+            muster cert ca --dir ca
+            muster cert node 0 --host '*.muster.shop.svc,muster-1.muster,muster-2.muster,muster-3.muster' --ca ca --dir node-0
+            muster cert node auto --host '*.shop.pod' --ca ca --dir node-auto
+            for n in node-0 node-auto; do mv $n/$n.key $n/tls.key; mv $n/$n.pem $n/tls.crt; mv $n/ca.pem $n/ca.crt; done
+            """;
+
     @TempDir
     Path dir;
 
-    @Test
-    void threePodsFindEachOtherAndOneComesBackAtAnotherAddress() throws Exception {
+    @ParameterizedTest(name = "with the plaintext overlay: {0}")
+    @ValueSource(booleans = {false, true})
+    void threePodsFindEachOtherAndOneComesBackAtAnotherAddress(boolean isPlaintext) throws Exception {
         Skip.unless(System.getProperty("os.name").equals("Linux"), "only Linux has many loopback addresses");
         String manifest = Files.readString(Distribution.home().resolve("kubernetes/muster.yaml"));
         List<String> blocks = blocksOf(manifest);
@@ -33,15 +44,20 @@ class KubernetesIT {
         Files.writeString(
                 dir.resolve("broker-command"), blocksOf(deployment).get(1).replace("/etc/muster/", "broker."));
 
+        String overlay = Files.readString(Distribution.home().resolve("kubernetes/overlays/plaintext.yaml"));
+        String security = isPlaintext
+                ? "export MUSTER_SECURITY_MODE=" + Script.found("mode: (.*)", overlay).get(0) + "\n"
+                : CERTIFICATES;
+
         String printed = Script.run(
                 dir,
-                "net=" + net + "\nprobes='" + String.join(" ", Script.found("path: (/\\w+)", manifest)) + "'\n"
+                security + "net=" + net + "\nprobes='" + String.join(" ", Script.found("path: (/\\w+)", manifest)) + "'\n"
                         + "export CLUSTER_NAME=shop"
                         + " MUSTER_OPTS=\"$MUSTER_OPTS -Djdk.net.hosts.file=$PWD/hosts\"\n" + """
                 trap 'kill -9 $(jobs -p); tail -n 5 ./*.log' EXIT
-                export POD_NAMESPACE=shop MUSTER_BOOTSTRAP=${net}1:9090
+                export POD_NAMESPACE=shop MUSTER_NODE_ID=1 MUSTER_CONFIG=$PWD/1.node.properties
                 pod() { # pod ID ADDRESS
-                    sed "s/0.0.0.0/$2/; s#/var/lib/muster#$PWD/$1#" config >"$1.node.properties"
+                    sed "s/0.0.0.0/$2/; s#/var/lib/muster#$PWD/$1#; s#/etc/tls#$PWD/node-0#" config >"$1.node.properties"
                     MUSTER_NODE_ID=$1 sh -e command >>"$1.log" 2>&1 &
                 }
                 probe() { (exec 3<>"/dev/tcp/$1/9091" && printf 'GET %s HTTP/1.0\\r\\n\\r\\n' "$2" >&3 && grep -q '200 OK' <&3) 2>/dev/null; }
@@ -58,8 +74,9 @@ class KubernetesIT {
                 pod 3 ${net}4
                 muster health --wait 2m
 
-                sed "s/0.0.0.0/${net}5/; s#/var/lib/muster#$PWD/broker#" broker-config >broker.node.properties
-                POD_IP=${net}5 MUSTER_BROKER_VERSION=7c5ddbdf54 sh -e broker-command >broker.log 2>&1 &
+                sed "s/0.0.0.0/${net}5/; s#/var/lib/muster#$PWD/broker#; s#/etc/tls#$PWD/node-auto#" broker-config >broker.node.properties
+                echo "${net}5 ${net//./-}5.shop.pod" >>hosts
+                POD_IP=${net}5 MUSTER_BROKER_VERSION=7c5ddbdf54 env -u MUSTER_NODE_ID sh -e broker-command >broker.log 2>&1 &
                 until probe ${net}5 /readyz; do kill -0 $!; sleep 0.5; done
                 muster brokers list
                 kill $!; wait $!

@@ -37,5 +37,6 @@ class ConfigReferenceTest {
         Path example = repository().resolve("cli/src/dist/conf").resolve(name);
         NodeConfig config = NodeConfigReader.read(example, Map.of(), Map.of(), Map.of());
         assertThat(config.httpListener()).isPresent();
+        assertThat(config.plaintextForOthers()).isEmpty();
     }
 }

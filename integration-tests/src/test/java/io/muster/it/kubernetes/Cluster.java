@@ -16,7 +16,7 @@ final class Cluster {
 
     Cluster(Path logs) {
         this.logs = logs;
-        Image.build();
+        Image.buildMuster();
         Sandbox.createNetwork();
         ControlPlane api = new ControlPlane(logs);
         endpoints = new Endpoints(api);
@@ -30,6 +30,7 @@ final class Cluster {
     /** The example, which the first call deploys. */
     Shop shop() {
         if (shop == null) {
+            Image.buildShop();
             shop = new Shop(kubelet, endpoints, logs);
             shop.deploy();
         }

@@ -26,21 +26,29 @@ record Image(Path content, Path location, List<String> entrypoint, Map<String, S
     private static final Path SHOP = Path.of("target", "shop-image").toAbsolutePath();
     private static final String SMALL_JVM = "-XX:+UseSerialGC -XX:TieredStopAtLevel=1";
 
-    /** Prepares the contents of all images, unless they are up to date. The example's class archive is made as in its Dockerfile. */
-    static void build() {
+    /** Makes the class archive of the distribution, as its Dockerfile does. */
+    static void buildMuster() {
+        Shell.run(
+                "PATH=$2/bin:$PATH JDK_JAVA_OPTIONS=$3 MUSTER_CDS=now \"$1/bin/muster\" --version",
+                DISTRIBUTION,
+                JAVA_HOME,
+                SMALL_JVM);
+    }
+
+    /** Prepares the contents of the example's images, unless they are up to date. The class archive is made as in its Dockerfile. */
+    static void buildShop() {
         assertThat(SHOP_JAR)
                 .as("run '.ci/full kubernetes' to build the example")
                 .exists();
         Shell.run("""
-                jar=$1 image=$2 distribution=$3
-                export PATH=$4/bin:$PATH JDK_JAVA_OPTIONS=$5
-                MUSTER_CDS=now "$distribution/bin/muster" --version
+                jar=$1 image=$2
+                export PATH=$3/bin:$PATH JDK_JAVA_OPTIONS=$4
                 [[ $jar -nt $image/classes.jsa ]] || exit 0
                 rm -rf "$image"
                 mkdir -p "$image"
                 cd "$image"
-                bash "$6/class-archive.sh" "$jar"
-                """, SHOP_JAR, SHOP, DISTRIBUTION, JAVA_HOME, SMALL_JVM, Manual.EXAMPLE.toAbsolutePath());
+                bash "$5/class-archive.sh" "$jar"
+                """, SHOP_JAR, SHOP, JAVA_HOME, SMALL_JVM, Manual.EXAMPLE.toAbsolutePath());
     }
 
     static Image named(String name) {

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** What a container sees: a new address, its host name, and a read-only root directory with its image and its volumes. */
 final class Sandbox {
@@ -13,6 +14,11 @@ final class Sandbox {
 
     /** Has a script for each running pod, which runs its arguments in that pod's container. */
     static final Path ENTRANCES = Lab.DIR.resolve("enter");
+
+    /** The cluster's DNS computes these names from the address, whether or not a pod has it. */
+    private static final String POD_RECORDS = IntStream.range(10, 255)
+            .mapToObj(host -> "10.244.0.%d 10-244-0-%<d.%s.pod\n".formatted(host, Api.NAMESPACE))
+            .collect(Collectors.joining());
 
     private final Api.Pod pod;
     private final String link;
@@ -86,7 +92,7 @@ final class Sandbox {
 
     /** @param records lines of a hosts file: all that the cluster's DNS knows */
     void resolve(String records) {
-        String all = "127.0.0.1 localhost\n" + address + " " + pod.metadata().name() + "\n" + records;
+        String all = "127.0.0.1 localhost\n" + address + " " + pod.metadata().name() + "\n" + POD_RECORDS + records;
         if (!all.equals(hosts)) {
             hosts = all;
             TextFiles.write(root.resolve("etc/hosts"), all);

@@ -2,6 +2,7 @@ package io.muster.it.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
@@ -120,6 +121,11 @@ enum Scene {
     PLAIN_NODES {
         @Override
         void play(Cluster cluster) {
+            Path certificates = Lab.DIR.resolve("certificates.yaml");
+            TextFiles.write(
+                    certificates,
+                    TextFiles.read(Image.DISTRIBUTION.resolve("kubernetes/certificates.yaml")).replace("NAMESPACE", Api.NAMESPACE));
+            CertManager.apply(certificates);
             Manual.run("cd '" + Image.DISTRIBUTION + "'\n" + Manual.block("plain") + """
                     kubectl scale statefulset/muster --replicas 5
                     kubectl apply -f kubernetes/brokers.yaml
@@ -128,6 +134,13 @@ enum Scene {
                     """);
             assertThat(Manual.run("kubectl exec muster-5 -- muster health --wait 1m"))
                     .contains("7 of 7 brokers up");
+            assertThat(Manual.attempt("kubectl exec muster-1 -- env -u MUSTER_CONFIG muster brokers list").exitCode())
+                    .as("the exit code without a certificate")
+                    .isNotZero();
+            Manual.run("""
+                    kubectl exec muster-admin -- muster settings set parking.owners=7
+                    kubectl delete pod/muster-admin
+                    """);
             List<RunningPod> all = cluster.kubelet().running("muster-");
 
             Manual.run("""
