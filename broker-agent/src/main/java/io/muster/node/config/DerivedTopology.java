@@ -86,7 +86,7 @@ final class DerivedTopology {
 
     private void deriveVoterListener(Voter voter) {
         HostPort expected = listenerOf(voter);
-        derive(NodeKeys.LISTENER, expected.isLoopback() ? expected.toString() : everywhere(expected.port()));
+        derive(NodeKeys.LISTENER, expected.isLoopback() ? expected.toString() : bindAddress(Optional.of(expected), expected.port()));
         wildcardListener()
                 .ifPresent(listener ->
                         derive(NodeKeys.ADVERTISED_LISTENER, HostPort.format(expected.host(), listener.port())));
@@ -105,7 +105,7 @@ final class DerivedTopology {
             if (voters.stream().allMatch(voter -> voter.endpoint().isLoopback())) {
                 deriveListenerBeside(first);
             } else {
-                derive(NodeKeys.LISTENER, everywhere(listenerOf(first).port()));
+                derive(NodeKeys.LISTENER, bindAddress(Optional.empty(), listenerOf(first).port()));
             }
         }
         if (!draft.isSet(NodeKeys.ADVERTISED_LISTENER)) {
@@ -156,8 +156,18 @@ final class DerivedTopology {
         return draft.find(NodeKeys.LISTENER).filter(HostPort::isWildcard);
     }
 
-    private static String everywhere(int port) {
-        return HostPort.format("0.0.0.0", port);
+    /**
+     * The address that others are told, if this machine has it. Otherwise their connections may arrive at any interface. That includes an
+     * advertised loopback address, which is a port that a container publishes on its host.
+     */
+    private String bindAddress(Optional<HostPort> listed, int port) {
+        Optional<HostPort> told =
+                draft.isSet(NodeKeys.ADVERTISED_LISTENER) ? draft.find(NodeKeys.ADVERTISED_LISTENER) : listed;
+        return HostPort.format(
+                told.filter(address -> !address.isLoopback() && address.isInterfaceAddress())
+                        .map(HostPort::host)
+                        .orElse("0.0.0.0"),
+                port);
     }
 
     private static Optional<String> hostName() {

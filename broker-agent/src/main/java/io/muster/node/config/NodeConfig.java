@@ -133,17 +133,31 @@ public final class NodeConfig {
 
     /** Where the gRPC listener of a voter is, if this config derives the bootstrap servers from Raft addresses. */
     public Optional<HostPort> derivedListenerOf(Voter voter) {
-        return effective().stream()
-                .filter(value -> value.name().equals(QuorumKeys.BOOTSTRAP_SERVERS.name())
-                        && value.source().equals(DerivedTopology.SOURCE))
-                .findFirst()
-                .flatMap(derived ->
-                        HostPort.tryParse(DerivedTopology.listenerOf(voter).toString()));
+        return isDerived(QuorumKeys.BOOTSTRAP_SERVERS)
+                ? HostPort.tryParse(DerivedTopology.listenerOf(voter).toString())
+                : Optional.empty();
+    }
+
+    private boolean isDerived(ConfigKey<?> key) {
+        return effective.stream()
+                .anyMatch(value -> value.name().equals(key.name()) && value.source().equals(DerivedTopology.SOURCE));
     }
 
     /** Where gRPC listens. */
     public HostPort listener() {
         return get(NodeKeys.LISTENER);
+    }
+
+    /**
+     * Where gRPC also listens, if the derived listener is at an advertised address, and starting nodes look for this voter at another
+     * address of this machine: the one in the voter list.
+     */
+    public Optional<HostPort> bootstrapListener() {
+        return Voter.self(settings)
+                .filter(self -> isDerived(NodeKeys.LISTENER) && !listener().isWildcard())
+                .map(DerivedTopology::listenerOf)
+                .filter(listed -> isDerived(QuorumKeys.BOOTSTRAP_SERVERS) || bootstrapServers().contains(listed))
+                .filter(listed -> listed.isInterfaceAddress() && !listed.bindAddress().equals(listener().bindAddress()));
     }
 
     /** Where other nodes find the gRPC listener. */

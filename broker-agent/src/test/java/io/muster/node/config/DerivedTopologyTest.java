@@ -2,22 +2,30 @@ package io.muster.node.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.muster.config.QuorumKeys;
 import io.muster.config.Role;
+import io.muster.net.HostPort;
 import java.io.IOException;
+import java.net.NetworkInterface;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Configs with {@code cluster.name}. Their addresses are never bound or dialed. */
 class DerivedTopologyTest {
     private static final String LOCAL = "controller.quorum.voters=1@127.0.0.1:7011,2@127.0.0.1:7012,3@127.0.0.1:7013 ";
     private static final String HOSTS = "controller.quorum.voters=1@h1:7011,2@h2:7011,3@h3:7011 security.mode=off ";
+
+    /** Reserved for documentation. */
+    private static final String ELSEWHERE = "203.0.113.77";
 
     @TempDir
     Path dir;
@@ -38,13 +46,70 @@ class DerivedTopologyTest {
     }
 
     @Test
-    void nodesOnSeveralHostsListenOnAllInterfaces() throws IOException {
+    void nodesWithHostNamesListenOnAllInterfaces() throws IOException {
         NodeConfig voter = named(HOSTS + "node.id=2");
         assertThat(voter.listener()).hasToString("0.0.0.0:7001");
         assertThat(voter.advertisedListener()).hasToString("h2:7001");
         assertThat(voter.controllerAddresses()).isEqualTo("h2:7001,h1:7001,h3:7001");
         assertThat(named(HOSTS + "node.id=auto advertised.listener=h9:7001").listener())
                 .hasToString("0.0.0.0:7001");
+    }
+
+    @ParameterizedTest
+    @MethodSource("addressesOfThisMachine")
+    void aNodeListensOnlyAtTheAddressThatItsConfigNames(String own) throws IOException {
+        NodeConfig voter = named(listing(own) + "node.id=1");
+        assertThat(voter.listener()).hasToString(own + ":7001").isEqualTo(voter.advertisedListener());
+        assertThat(voter.get(QuorumKeys.QUORUM_LISTENER)).hasToString(own + ":7011");
+        assertThat(voter.controllerAddresses()).isEqualTo(own + ":7001,h2:7001");
+        assertThat(voter.bootstrapListener()).isEmpty();
+
+        for (String id : List.of("1", "4", "auto")) {
+            NodeConfig advertising = named(HOSTS + "node.id=" + id + " advertised.listener=" + own + ":7001");
+            assertThat(advertising.listener()).hasToString(own + ":7001");
+            assertThat(advertising.bootstrapListener()).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("addressesOfThisMachine")
+    void aNodeBehindNatListensOnAllInterfaces(String own) throws IOException {
+        NodeConfig listed = named(listing(ELSEWHERE) + "node.id=1");
+        assertThat(listed.listener()).hasToString("0.0.0.0:7001");
+        assertThat(listed.get(QuorumKeys.QUORUM_LISTENER)).hasToString("0.0.0.0:7011");
+
+        for (String outside : List.of(ELSEWHERE, "h1", "127.0.0.1")) {
+            NodeConfig advertising = named(listing(own) + "node.id=1 advertised.listener=" + outside + ":7001");
+            assertThat(advertising.listener()).hasToString("0.0.0.0:7001");
+            assertThat(advertising.bootstrapListener()).isEmpty();
+        }
+    }
+
+    @Test
+    void aVoterThatAdvertisesAnotherInterfaceIsStillFoundThroughTheList() throws IOException {
+        List<String> own = addressesOfThisMachine();
+        assumeThat(own).hasSizeGreaterThan(1);
+        String lines = listing(own.get(0)) + "node.id=1 advertised.listener=" + own.get(1) + ":7001";
+
+        assertThat(named(lines).listener()).hasToString(own.get(1) + ":7001");
+        assertThat(named(lines).bootstrapListener()).contains(HostPort.parse(own.get(0) + ":7001"));
+        assertThat(named(lines + " controller.quorum.bootstrap.servers=h2:7001").bootstrapListener()).isEmpty();
+        assertThat(named(lines + " listener=" + own.get(1) + ":7001").bootstrapListener()).isEmpty();
+    }
+
+    private static String listing(String host) {
+        return "controller.quorum.voters=1@" + host + ":7011,2@h2:7011 security.mode=off ";
+    }
+
+    static List<String> addressesOfThisMachine() throws IOException {
+        List<String> hosts = NetworkInterface.networkInterfaces()
+                .flatMap(NetworkInterface::inetAddresses)
+                .filter(address -> !address.isLoopbackAddress() && !address.isLinkLocalAddress())
+                .map(address -> address.getHostAddress().replaceAll("%.*", ""))
+                .map(host -> host.contains(":") ? "[" + host + "]" : host)
+                .toList();
+        assumeThat(hosts).as("the addresses beside loopback").isNotEmpty();
+        return hosts;
     }
 
     @Test

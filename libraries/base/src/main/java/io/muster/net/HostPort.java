@@ -1,6 +1,9 @@
 package io.muster.net;
 
+import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Optional;
@@ -111,6 +114,20 @@ public record HostPort(String host, int port) {
     /** True if only processes of the same machine can reach it. Names other than {@code localhost} are not looked up. */
     public boolean isLoopback() {
         return host.equalsIgnoreCase("localhost") || host.equals("::1") || host.matches("127(\\.\\d{1,3}){3}");
+    }
+
+    /**
+     * True if the host is the IP address of one of this machine's interfaces. A name never is: it may resolve to another address here than
+     * on other machines, or not yet at all.
+     */
+    public boolean isInterfaceAddress() {
+        try {
+            return !isWildcard()
+                    && !HostLookup.needsNameServer(host)
+                    && NetworkInterface.getByInetAddress(InetAddress.getByName(host)) != null;
+        } catch (IOException e) {
+            return false; // such as an IPv6 address whose zone is an interface of another machine
+        }
     }
 
     /** True if two listeners on one host cannot use both addresses. */

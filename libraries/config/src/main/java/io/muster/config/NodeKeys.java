@@ -57,7 +57,9 @@ public final class NodeKeys {
                     + "administration. `:9090` or `0.0.0.0:9090` listens on all interfaces. The controller also "
                     + "probes this port when the broker stops sending heartbeats, so it stays open as long as the "
                     + "process lives. Optional with `cluster.name`: a voter listens " + LISTENER_PORT_DISTANCE
-                    + " below its port in `controller.quorum.voters`.");
+                    + " below its port in `controller.quorum.voters`. The derived listener binds to the host of "
+                    + "`advertised.listener`, or without that key to the listed host, if it is an IP address of this "
+                    + "machine. With a host name or behind NAT, it binds to all interfaces.");
 
     public static final ConfigKey<HostPort> ADVERTISED_LISTENER = derived(
             "advertised.listener",

@@ -29,10 +29,10 @@ public final class QuorumKeys {
     public static final ConfigKey<HostPort> QUORUM_LISTENER = derived(
             "quorum.listener",
             KeyTypes.endpoint(),
-            "all interfaces, at this node's port in `controller.quorum.voters`; loopback if its address there is loopback",
+            "this node's address in `controller.quorum.voters` if that is an IP address of this host or loopback; otherwise all interfaces, at that port",
             settings -> Voter.self(settings)
                     .map(Voter::endpoint)
-                    .map(own -> own.isLoopback() ? own : new HostPort("0.0.0.0", own.port())),
+                    .map(own -> own.isLoopback() || own.isInterfaceAddress() ? own : new HostPort("0.0.0.0", own.port())),
             Role.VOTERS,
             "The address that the voter's Raft server listens on. The port must match this node's entry in "
                     + "`controller.quorum.voters`.");
