@@ -44,7 +44,7 @@ final class Applications {
                 stateless("consumer", ResourceSpec.of(4, 1), Applications::consumer),
                 stateless("cancels-job", ResourceSpec.of(4, 1), (node, ledger) -> cancelsJob(node, ledger, JOB_MS)),
                 new DurableStore(dir.resolve("store")),
-                new ReplicatedLog(),
+                new ReplicatedLog(event),
                 new IdleOwner(),
                 ClosingStore.forRequests(),
                 ClosingStore.forJobs(),

@@ -25,8 +25,13 @@ final class ReplicatedLog extends Application {
     private final Map<Copy, List<Entry>> logs = new HashMap<>();
     private final Map<Ownership, ReplicationTracker> trackers = new HashMap<>();
 
-    ReplicatedLog() {
-        super("replicated-log", ResourceSpec.of(4, 2).replicated(1));
+    /** The guide's three replicas do not fit on the two nodes that remain after a leave or a drain. */
+    ReplicatedLog(Event event) {
+        super(
+                "replicated-log",
+                event == Event.LEAVE || event == Event.DRAIN
+                        ? ResourceSpec.of(4, 2).replicated(1)
+                        : ResourceSpec.of(4, 3).replicated(2));
     }
 
     private List<Entry> log(int node, Partition partition) {
