@@ -177,6 +177,8 @@ class NamedClusterTest implements Workload {
     void aLongerListOfVotersDoesNotStartASecondQuorum() throws Exception {
         Muster sole = join(node(1, 1));
         assertThat(sole.awaitUnfenced(SOON)).isTrue();
+        sole.close();
+        sole = join(node(1, 3));
 
         join(node(2, 3));
         join(node(3, 3).set("controller.quorum.auto.join.enable", "true"));
@@ -189,9 +191,34 @@ class NamedClusterTest implements Workload {
     }
 
     @Test
+    void aFounderGetsASecondVoterOnlyWhenItsConfigNamesIt() throws Exception {
+        ChangeVotersRequest add = ChangeVotersRequest.newBuilder().setAdd(2).build();
+        Muster founder = join(node(1, 1));
+        assertThat(founder.awaitUnfenced(SOON)).isTrue();
+        Muster second = join(node(2, 2));
+        assertThat(second.awaitUnfenced(SOON)).isTrue();
+        await().atMost(SOON).until(() -> describe(2).getAwaitsAddition());
+
+        assertThatThrownBy(() -> Answers.await(second.admin().changeVoters(add)))
+                .hasMessageContainingAll("second cluster", "controller.quorum.voters=1@127.0.0.1:", ",2@127.0.0.1:");
+        assertThat(describe(1).getRaftVotersList()).hasSize(1);
+
+        founder.close();
+        Muster listing = join(node(1, 2));
+        assertThat(listing.awaitUnfenced(SOON)).isTrue();
+        Answers.await(listing.admin().changeVoters(add));
+        listing.kill();
+        FileTree.delete(dir.resolve("1"));
+        join(node(1, 2));
+
+        await().atMost(SOON).until(() -> describe(1).getVoterWaits().contains("exists"));
+        assertThat(describe(1).getRaftLogBlank()).isTrue();
+    }
+
+    @Test
     void aWipedFounderDoesNotStartASecondQuorum() throws Exception {
         String second = "127.0.0.1:" + ports.port(2);
-        Muster founder = join(node(1, 1));
+        Muster founder = join(node(1, 1).set("controller.quorum.bootstrap.servers", second));
         Muster added = join(node(2, 0)
                 .set("process.roles", "controller,broker")
                 .set("listener", second)

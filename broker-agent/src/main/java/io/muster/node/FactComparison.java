@@ -146,7 +146,7 @@ record FactComparison(NodeConfig config, StorageIdentity identity, String incarn
                     + ", but the voters are at " + String.join(",", logVoters)
                     + ". Correct the file, or start the voters at their new addresses.");
         }
-        if (logVoters.size() > 1 && NamedDirectory.foundsAlone(config)) {
+        if (logVoters.size() > 1 && Voter.foundsAlone(config.settings())) {
             found.add("The quorum has " + logVoters.size() + " voters, but the config of node " + config.nodeId()
                     + " names no other. If it lost its directory, it could start a second cluster; set its"
                     + " controller.quorum.voters to " + String.join(",", logVoters) + ".");

@@ -1,5 +1,6 @@
 package io.muster.node;
 
+import io.muster.config.Voter;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.logging.SafeLogger;
@@ -29,7 +30,7 @@ final class NamedDirectory {
                     LOG.info(
                             "Formatted the blank directory {}{}",
                             dir.toAbsolutePath(),
-                            foundsAlone(config) && config.otherServers().isEmpty()
+                            Voter.foundsAlone(config.settings()) && config.otherServers().isEmpty()
                                     ? ". As the only voter, this node starts a new, empty cluster. If the directory was in use"
                                             + " before, stop the node and restore the directory or a backup."
                                     : "");
@@ -48,14 +49,6 @@ final class NamedDirectory {
                 "Directory {} never joined a cluster, so it takes the new cluster.name '{}'",
                 config.logDir().toAbsolutePath(),
                 config.clusterName().orElseThrow());
-    }
-
-    /** Whether this node would format a blank directory and could then elect itself. */
-    static boolean foundsAlone(NodeConfig config) {
-        return config.clusterId().isPresent()
-                && config.isController()
-                && config.voters().size() == 1
-                && config.voters().get(0).id() == config.nodeId();
     }
 
     /** @throws MusterException FAILED_PRECONDITION if {@link #prepare} would refuse the formatted directory */

@@ -2,6 +2,7 @@ package io.muster.node;
 
 import io.grpc.stub.StreamObserver;
 import io.muster.client.locate.NodeSurvey;
+import io.muster.config.Voter;
 import io.muster.logging.RecentLog;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.node.config.NodeConfig;
@@ -52,7 +53,7 @@ final class NodeInspection extends InspectionServiceGrpc.InspectionServiceImplBa
         File disk = config.logDir().toFile();
         DescribeNodeReply node = description.describe(DescribeNodeRequest.getDefaultInstance());
         NodeStatus.Builder status = NodeSurvey.statusOf(node)
-                .setFoundsAlone(NamedDirectory.foundsAlone(config))
+                .setFoundsAlone(Voter.foundsAlone(config.settings()))
                 .setDiskFreeBytes(disk.getUsableSpace())
                 .setDiskTotalBytes(disk.getTotalSpace())
                 .setCommitMaxMs(meters.recentMaxMs("muster.commit"))

@@ -47,6 +47,13 @@ public record Voter(int id, HostPort endpoint) {
                         .findFirst());
     }
 
+    /** Whether a node with these settings would format a blank directory, and could then elect itself. */
+    public static boolean foundsAlone(Settings settings) {
+        return settings.find(NodeKeys.CLUSTER_NAME).isPresent()
+                && self(settings).isPresent()
+                && settings.get(QuorumKeys.VOTERS).size() == 1;
+    }
+
     @Override
     public String toString() {
         return id + "@" + endpoint;

@@ -3,6 +3,9 @@ package io.muster.controller.rpc.admin;
 import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
 import io.muster.client.Answers;
+import io.muster.config.QuorumKeys;
+import io.muster.config.Settings;
+import io.muster.config.Voter;
 import io.muster.controller.decide.cluster.Reconfiguration;
 import io.muster.controller.decide.cluster.Reconfiguration.Step;
 import io.muster.controller.decide.request.OperatorDecision;
@@ -25,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Drives a {@link Reconfiguration} against the log, and transfers leadership. Thread-safe. */
@@ -73,11 +77,35 @@ final class VoterChangeHandler {
             Step step, Reconfiguration change, @Nullable Newcomer newcomer, StreamObserver<ChangeReply> reply) {
         switch (step) {
             case POLL -> perform(poll(change), change, newcomer, reply);
-            case VALIDATE -> perform(validate(change, newcomer), change, newcomer, reply);
+            case VALIDATE -> {
+                checkFounder(change, newcomer);
+                perform(validate(change, newcomer), change, newcomer, reply);
+            }
             case RESIGN -> controller.log().resign().thenAccept(done -> replies.refuse(reply, change.resigned(done)));
             case RECONFIGURE -> reconfigure(change, newcomer, reply);
             case RECORD -> changes.change(change.historyEntry(), reply);
             case REPLY -> replies.answer(reply, change.reply());
+        }
+    }
+
+    /** The only voter is this node. On a blank disk it has only its config, which must therefore lead it to the second voter. */
+    private void checkFounder(Reconfiguration change, @Nullable Newcomer newcomer) {
+        Settings own = controller.settings().node();
+        if (newcomer == null || change.current().size() > 1 || change.next().size() == 1 || !Voter.foundsAlone(own)) {
+            return;
+        }
+        if (own.find(QuorumKeys.BOOTSTRAP_SERVERS).orElse(List.of()).stream()
+                .noneMatch(server -> server.toString().equals(newcomer.listener()))) {
+            int founder = change.current().get(0).nodeId();
+            throw new MusterException(
+                    ErrorCode.FAILED_PRECONDITION,
+                    "Voter " + founder + " lists only itself, so it would start a second cluster if it lost its directory."
+                            + " Set controller.quorum.voters="
+                            + change.next().stream()
+                                    .map(seat -> seat.nodeId() + "@" + seat.endpoint())
+                                    .collect(Collectors.joining(","))
+                            + " on node " + founder + ", with any further voters that you will add. Restart that node, and"
+                            + " add the voter again.");
         }
     }
 
