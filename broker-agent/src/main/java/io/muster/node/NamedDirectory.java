@@ -30,7 +30,8 @@ final class NamedDirectory {
                     LOG.info(
                             "Formatted the blank directory {}{}",
                             dir.toAbsolutePath(),
-                            Voter.foundsAlone(config.settings()) && config.otherServers().isEmpty()
+                            Voter.foundsAlone(config.settings())
+                                            && config.otherServers().isEmpty()
                                     ? ". As the only voter, this node starts a new, empty cluster. If the directory was in use"
                                             + " before, stop the node and restore the directory or a backup."
                                     : "");

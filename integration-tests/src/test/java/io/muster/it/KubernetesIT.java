@@ -46,12 +46,14 @@ class KubernetesIT {
 
         String overlay = Files.readString(Distribution.home().resolve("kubernetes/overlays/plaintext.yaml"));
         String security = isPlaintext
-                ? "export MUSTER_SECURITY_MODE=" + Script.found("mode: (.*)", overlay).get(0) + "\n"
+                ? "export MUSTER_SECURITY_MODE="
+                        + Script.found("mode: (.*)", overlay).get(0) + "\n"
                 : CERTIFICATES;
 
         String printed = Script.run(
                 dir,
-                security + "net=" + net + "\nprobes='" + String.join(" ", Script.found("path: (/\\w+)", manifest)) + "'\n"
+                security + "net=" + net + "\nprobes='" + String.join(" ", Script.found("path: (/\\w+)", manifest))
+                        + "'\n"
                         + "export CLUSTER_NAME=shop"
                         + " MUSTER_OPTS=\"$MUSTER_OPTS -Djdk.net.hosts.file=$PWD/hosts\"\n" + """
                 trap 'kill -9 $(jobs -p); tail -n 5 ./*.log' EXIT

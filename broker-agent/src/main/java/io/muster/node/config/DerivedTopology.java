@@ -86,7 +86,9 @@ final class DerivedTopology {
 
     private void deriveVoterListener(Voter voter) {
         HostPort expected = listenerOf(voter);
-        derive(NodeKeys.LISTENER, expected.isLoopback() ? expected.toString() : bindAddress(Optional.of(expected), expected.port()));
+        derive(
+                NodeKeys.LISTENER,
+                expected.isLoopback() ? expected.toString() : bindAddress(Optional.of(expected), expected.port()));
         wildcardListener()
                 .ifPresent(listener ->
                         derive(NodeKeys.ADVERTISED_LISTENER, HostPort.format(expected.host(), listener.port())));
@@ -105,7 +107,9 @@ final class DerivedTopology {
             if (voters.stream().allMatch(voter -> voter.endpoint().isLoopback())) {
                 deriveListenerBeside(first);
             } else {
-                derive(NodeKeys.LISTENER, bindAddress(Optional.empty(), listenerOf(first).port()));
+                derive(
+                        NodeKeys.LISTENER,
+                        bindAddress(Optional.empty(), listenerOf(first).port()));
             }
         }
         if (!draft.isSet(NodeKeys.ADVERTISED_LISTENER)) {

@@ -140,7 +140,8 @@ public final class NodeConfig {
 
     private boolean isDerived(ConfigKey<?> key) {
         return effective.stream()
-                .anyMatch(value -> value.name().equals(key.name()) && value.source().equals(DerivedTopology.SOURCE));
+                .anyMatch(value ->
+                        value.name().equals(key.name()) && value.source().equals(DerivedTopology.SOURCE));
     }
 
     /** Where gRPC listens. */
@@ -156,8 +157,10 @@ public final class NodeConfig {
         return Voter.self(settings)
                 .filter(self -> isDerived(NodeKeys.LISTENER) && !listener().isWildcard())
                 .map(DerivedTopology::listenerOf)
-                .filter(listed -> isDerived(QuorumKeys.BOOTSTRAP_SERVERS) || bootstrapServers().contains(listed))
-                .filter(listed -> listed.isInterfaceAddress() && !listed.bindAddress().equals(listener().bindAddress()));
+                .filter(listed -> isDerived(QuorumKeys.BOOTSTRAP_SERVERS)
+                        || bootstrapServers().contains(listed))
+                .filter(listed -> listed.isInterfaceAddress()
+                        && !listed.bindAddress().equals(listener().bindAddress()));
     }
 
     /** Where other nodes find the gRPC listener. */

@@ -27,7 +27,8 @@ final class Redaction {
             }
         }
         if (redacted instanceof ResourceInfo.Builder resource) {
-            List.copyOf(resource.getPropertiesMap().keySet()).forEach(key -> resource.putProperties(key, Secrets.REDACTED));
+            List.copyOf(resource.getPropertiesMap().keySet())
+                    .forEach(key -> resource.putProperties(key, Secrets.REDACTED));
         }
         return redacted.build();
     }

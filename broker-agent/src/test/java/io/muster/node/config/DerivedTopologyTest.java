@@ -93,8 +93,10 @@ class DerivedTopologyTest {
 
         assertThat(named(lines).listener()).hasToString(own.get(1) + ":7001");
         assertThat(named(lines).bootstrapListener()).contains(HostPort.parse(own.get(0) + ":7001"));
-        assertThat(named(lines + " controller.quorum.bootstrap.servers=h2:7001").bootstrapListener()).isEmpty();
-        assertThat(named(lines + " listener=" + own.get(1) + ":7001").bootstrapListener()).isEmpty();
+        assertThat(named(lines + " controller.quorum.bootstrap.servers=h2:7001").bootstrapListener())
+                .isEmpty();
+        assertThat(named(lines + " listener=" + own.get(1) + ":7001").bootstrapListener())
+                .isEmpty();
     }
 
     private static String listing(String host) {

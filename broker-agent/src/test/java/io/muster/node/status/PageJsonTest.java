@@ -21,8 +21,8 @@ class PageJsonTest {
                 ListResourcesReply.newBuilder().addResources(resource).build());
 
         assertThat(PageJson.read(json, ListResourcesReply.newBuilder()).getResourcesList())
-                .containsExactly(
-                        resource.putAllProperties(Map.of("db.password", "REDACTED", "retention", "REDACTED")).build());
+                .containsExactly(resource.putAllProperties(Map.of("db.password", "REDACTED", "retention", "REDACTED"))
+                        .build());
     }
 
     @Test
@@ -30,7 +30,8 @@ class PageJsonTest {
         HistoryChange.Builder change = HistoryChange.newBuilder()
                 .addEffects("now has 3 replicas instead of 2, properties hook=/T0/s3c, properties b=2 instead of none")
                 .addEffects("now has weight 200 instead of 100");
-        change.getCauseBuilder().setSentence("Resource orders now has properties none instead of dsn=s3c, properties x");
+        change.getCauseBuilder()
+                .setSentence("Resource orders now has properties none instead of dsn=s3c, properties x");
 
         assertThat(PageJson.of(change.build()))
                 .doesNotContain("s3c")

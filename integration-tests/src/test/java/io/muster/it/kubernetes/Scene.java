@@ -124,7 +124,8 @@ enum Scene {
             Path certificates = Lab.DIR.resolve("certificates.yaml");
             TextFiles.write(
                     certificates,
-                    TextFiles.read(Image.DISTRIBUTION.resolve("kubernetes/certificates.yaml")).replace("NAMESPACE", Api.NAMESPACE));
+                    TextFiles.read(Image.DISTRIBUTION.resolve("kubernetes/certificates.yaml"))
+                            .replace("NAMESPACE", Api.NAMESPACE));
             CertManager.apply(certificates);
             Manual.run("cd '" + Image.DISTRIBUTION + "'\n" + Manual.block("plain") + """
                     kubectl scale statefulset/muster --replicas 5
@@ -134,7 +135,8 @@ enum Scene {
                     """);
             assertThat(Manual.run("kubectl exec muster-5 -- muster health --wait 1m"))
                     .contains("7 of 7 brokers up");
-            assertThat(Manual.attempt("kubectl exec muster-1 -- env -u MUSTER_CONFIG muster brokers list").exitCode())
+            assertThat(Manual.attempt("kubectl exec muster-1 -- env -u MUSTER_CONFIG muster brokers list")
+                            .exitCode())
                     .as("the exit code without a certificate")
                     .isNotZero();
             Manual.run("""

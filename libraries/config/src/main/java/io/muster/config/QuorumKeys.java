@@ -32,7 +32,8 @@ public final class QuorumKeys {
             "this node's address in `controller.quorum.voters` if that is an IP address of this host or loopback; otherwise all interfaces, at that port",
             settings -> Voter.self(settings)
                     .map(Voter::endpoint)
-                    .map(own -> own.isLoopback() || own.isInterfaceAddress() ? own : new HostPort("0.0.0.0", own.port())),
+                    .map(own ->
+                            own.isLoopback() || own.isInterfaceAddress() ? own : new HostPort("0.0.0.0", own.port())),
             Role.VOTERS,
             "The address that the voter's Raft server listens on. The port must match this node's entry in "
                     + "`controller.quorum.voters`.");

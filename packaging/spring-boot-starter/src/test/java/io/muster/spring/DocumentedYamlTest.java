@@ -42,6 +42,7 @@ class DocumentedYamlTest {
                 .get());
 
         assertThat(NodeConfigReader.read(keys).isController()).isTrue();
+        assertThat(NodeConfigReader.read(keys).plaintextForOthers()).isEmpty();
 
         keys.remove("security.mode");
         assertThatThrownBy(() -> NodeConfigReader.read(keys)).hasMessageContaining("security.mode");
@@ -61,7 +62,7 @@ class DocumentedYamlTest {
                         context.getEnvironment().getPropertySources().addLast(yaml);
                         context.getEnvironment().getPropertySources().addLast(readiness);
                     })
-                    .withPropertyValues("muster.log.dir=" + dir)
+                    .withPropertyValues("muster.log.dir=" + dir, "muster.security.mode=off")
                     .withBean(Workload.class, () -> work)
                     .withBean(MusterCustomizer.class, () -> member -> member.resource("orders", ResourceSpec.of(1, 1)))
                     .run(application -> {

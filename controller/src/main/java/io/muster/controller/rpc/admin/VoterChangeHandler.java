@@ -99,12 +99,14 @@ final class VoterChangeHandler {
             int founder = change.current().get(0).nodeId();
             throw new MusterException(
                     ErrorCode.FAILED_PRECONDITION,
-                    "Voter " + founder + " lists only itself, so it would start a second cluster if it lost its directory."
+                    "Voter " + founder
+                            + " lists only itself, so it would start a second cluster if it lost its directory."
                             + " Set controller.quorum.voters="
                             + change.next().stream()
                                     .map(seat -> seat.nodeId() + "@" + seat.endpoint())
                                     .collect(Collectors.joining(","))
-                            + " on node " + founder + ", with any further voters that you will add. Restart that node, and"
+                            + " on node " + founder
+                            + ", with any further voters that you will add. Restart that node, and"
                             + " add the voter again.");
         }
     }
