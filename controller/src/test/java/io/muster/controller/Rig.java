@@ -24,7 +24,6 @@ import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.log.LogListener;
 import io.muster.metadata.log.memory.InMemoryMetadataLog;
 import io.muster.metadata.log.memory.InMemoryQuorum;
-import io.muster.metadata.record.Feature;
 import io.muster.metadata.record.LogCodec;
 import io.muster.rpc.v1.ConnectionPath;
 import io.muster.rpc.v1.Heartbeat;
@@ -47,12 +46,6 @@ import org.jspecify.annotations.Nullable;
 /** One voter in memory with the whole controller on fake time; the test decides when the loop, liveness and the log move. */
 public final class Rig implements AutoCloseable {
     public static final String CLUSTER = "c0ffee";
-
-    /** The last format level at which the controller renews leases. */
-    public static final int CONTROLLER_LEASES_LEVEL = Feature.MAJORITY_LEASES.level() - 1;
-
-    public static final ControllerSettings CONTROLLER_LEASES =
-            ControllerSettings.DEFAULTS.withFormatLevel(CONTROLLER_LEASES_LEVEL);
 
     private static final long MS = 1_000_000;
 
@@ -248,7 +241,7 @@ public final class Rig implements AutoCloseable {
         return controller.watchers().open(request, path, notice -> {});
     }
 
-    /** A broker's end of a session. */
+    /** A broker's end of a session. It reports no trouble, and agrees to every hand-over with its next heartbeat. */
     public final class Client implements SessionPeer {
         public final int id;
         public final List<SessionDown> heard = new ArrayList<>();
@@ -261,8 +254,10 @@ public final class Rig implements AutoCloseable {
         public long sequence;
         /** Fake agent: always caught up. */
         public long applied = -1;
-        /** False for a broker of release 67b1080a. */
-        public boolean enforcesReleaseTimeout = true;
+        /** False leaves the status to the test. */
+        public boolean addsStatus = true;
+
+        private final List<Long> agreements = new ArrayList<>();
 
         public Client(int id) {
             this.id = id;
@@ -280,7 +275,9 @@ public final class Rig implements AutoCloseable {
             session.onMessage(
                     SessionUp.newBuilder()
                             .setRegister(register.setClusterId(CLUSTER)
-                                    .setEnforcesReleaseTimeout(enforcesReleaseTimeout)
+                                    .setEnforcesReleaseTimeout(true)
+                                    .setReportsStatus(true)
+                                    .setAgreesToHandOvers(true)
                                     .setBroker(broker(id, "i" + id)))
                             .build(),
                     nowNs);
@@ -300,6 +297,11 @@ public final class Rig implements AutoCloseable {
 
         public void beatWithoutLeaseRequest(Heartbeat.Builder heartbeat) {
             long offset = applied >= 0 ? applied : log.image().nextOffset();
+            if (addsStatus && !heartbeat.hasStatus()) {
+                heartbeat.getStatusBuilder().setOffset(offset);
+            }
+            heartbeat.addAllAgreedHandOvers(agreements);
+            agreements.clear();
             session.onMessage(
                     SessionUp.newBuilder()
                             .setHeartbeat(heartbeat
@@ -313,6 +315,7 @@ public final class Rig implements AutoCloseable {
         @Override
         public void send(SessionDown message) {
             heard.add(message);
+            message.getHandOverRequests().getRequestsList().forEach(request -> agreements.add(request.getId()));
             if (message.hasRegistered()) {
                 epoch = message.getRegistered().getBrokerEpoch();
             }
@@ -344,10 +347,7 @@ public final class Rig implements AutoCloseable {
         }
 
         public long renewals() {
-            return promised.stream().filter(promise -> promise.getLeaseMs() > 0).count()
-                    + heard.stream()
-                            .filter(m -> m.hasRenewal() && m.getRenewal().getLeaseMs() > 0)
-                            .count();
+            return promised.stream().filter(promise -> promise.getLeaseMs() > 0).count();
         }
     }
 

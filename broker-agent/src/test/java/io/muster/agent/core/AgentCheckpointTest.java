@@ -176,6 +176,7 @@ class AgentCheckpointTest {
         Ownership.Hold job = owner.hold();
         save(owner, "early");
         revoke();
+        rig.passWithLease(10); // the controller says that the hand-over is required
         rig.returnAll();
         var last = owner.saveCheckpoint("last".getBytes(UTF_8)).toCompletableFuture();
         job.close();
@@ -305,14 +306,6 @@ class AgentCheckpointTest {
         assertFails(save, ErrorCode.FAILED_PRECONDITION, "The quota is full.");
         assertThat(owner.checkpoint()).isEmpty();
         assertThat(owner.isValid()).isTrue();
-    }
-
-    @Test
-    void aControllerOfAnEarlierReleaseGetsNoSave() {
-        rig.controllerIsOlder = true;
-
-        assertFails(save(rig.leading(1, ME).owned(), "1"), ErrorCode.FAILED_PRECONDITION, "features finalize");
-        assertThat(sent()).isEmpty();
     }
 
     @Test

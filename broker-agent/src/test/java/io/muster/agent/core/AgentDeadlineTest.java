@@ -214,14 +214,6 @@ class AgentDeadlineTest {
     }
 
     @Test
-    void aControllerThatWouldParkThePartitionIsNotToldOfASlowStart() {
-        rig.controllerIsOlder = true;
-        rig.replicating(ME);
-
-        assertThat(failuresDuring(310_000)).isEmpty();
-    }
-
-    @Test
     void theTargetOfAMoveIsReportedWhileAnEarlierReleaseHangs() {
         rig.leading(1, ME, 2);
         rig.apply(rig.log.change(

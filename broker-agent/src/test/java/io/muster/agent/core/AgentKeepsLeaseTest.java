@@ -56,10 +56,10 @@ class AgentKeepsLeaseTest {
             rig.core.disconnected(rig.stream, "connection refused", rig.nowNs);
             rig.tick();
         }
-        rig.pass(990);
+        rig.pass(1_990);
         assertThat(rig.connects).containsExactly(controller);
 
-        rig.pass(120);
+        rig.pass(360);
         assertThat(rig.connects).hasSize(2).doesNotHaveDuplicates();
     }
 
@@ -107,8 +107,9 @@ class AgentKeepsLeaseTest {
         Ownership ownership = rig.owned();
         for (int i = 0; i < 40; i++) {
             rig.freeze(250);
-            rig.core.keepAlive(
-                    rig.stream, rig.renewal(rig.heartbeat().getSequence()).build(), rig.nowNs);
+            rig.core.keepAlive(rig.stream, null, rig.nowNs);
+            rig.core.requestLeaseIfDue(rig.nowNs);
+            rig.core.promised(rig.promise().build(), rig.nowNs);
         }
 
         assertThat(ownership.isValid()).isTrue();
@@ -119,14 +120,12 @@ class AgentKeepsLeaseTest {
     }
 
     @Test
-    void thatThreadExtendsNothingByAnotherStreamOrAfterAQuit() {
+    void thatThreadExtendsNothingAfterAQuit() {
         rig.pass(500);
         long untilNs = rig.core.leaseUntilNs();
-        var renewal = rig.renewal(rig.heartbeat().getSequence()).build();
 
-        rig.core.keepAlive(rig.stream + 1, renewal, rig.nowNs);
         rig.core.quit(rig.nowNs);
-        rig.core.keepAlive(rig.stream, renewal, rig.nowNs);
+        rig.core.promised(rig.promise().build(), rig.nowNs);
 
         assertThat(rig.core.leaseUntilNs()).isEqualTo(untilNs);
     }
@@ -134,7 +133,7 @@ class AgentKeepsLeaseTest {
     @Test
     void aPausedProcessReadsItsSocketBeforeItGivesUpTheSession() {
         rig.pass(500);
-        rig.freeze(1_400);
+        rig.freeze(2_900);
         rig.tick();
         assertThat(rig.closed).isEmpty();
 

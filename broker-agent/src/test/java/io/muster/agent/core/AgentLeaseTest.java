@@ -13,31 +13,29 @@ import io.muster.agent.core.port.CallbackKind;
 import io.muster.agent.core.port.ReleaseOutcome;
 import io.muster.log.v1.BrokerState;
 import io.muster.metadata.image.PartitionState;
-import io.muster.rpc.v1.LeaseRenewal;
-import io.muster.rpc.v1.SessionDown;
 import org.junit.jupiter.api.Test;
 
 class AgentLeaseTest {
     @Test
-    void leaseRunsFromTheMomentTheConfirmedHeartbeatWasSent() {
+    void leaseRunsFromTheMomentItsRequestWasSent() {
         AgentRig rig = new AgentRig().leading(1, ME);
-        rig.pass(500);
-        long sentAtNs = rig.sentAtNs;
-        long sequence = rig.heartbeat().getSequence();
+        rig.freeze(500);
+        rig.tick();
+        long sentAtNs = rig.nowNs;
         rig.freeze(300);
-        rig.renew(rig.renewal(sequence));
+        rig.grant(rig.promise());
         assertThat(rig.core.leaseUntilNs()).isEqualTo(sentAtNs + 2000 * MS);
     }
 
     @Test
-    void lateRenewalOfAnEarlierHeartbeatDoesNotMoveTheLeaseBack() {
+    void lateRenewalOfAnEarlierRequestDoesNotMoveTheLeaseBack() {
         AgentRig rig = new AgentRig().leading(1, ME);
         rig.pass(500);
-        long first = rig.heartbeat().getSequence();
+        var first = rig.promise();
         rig.pass(500);
-        rig.renew(rig.renewal(first + 1));
+        rig.grant(rig.promise());
         long until = rig.core.leaseUntilNs();
-        rig.renew(rig.renewal(first));
+        rig.grant(first);
         assertThat(rig.core.leaseUntilNs()).isEqualTo(until);
         assertThat(rig.owned().isValid()).isTrue();
     }
@@ -47,29 +45,25 @@ class AgentLeaseTest {
         AgentRig rig = new AgentRig().leading(1, ME);
         long until = rig.core.leaseUntilNs();
         rig.pass(500);
-        rig.renew(rig.renewal(rig.heartbeat().getSequence()).setLeaseMs(0));
+        rig.grant(rig.promise().setLeaseMs(0));
         assertThat(rig.core.leaseUntilNs()).isEqualTo(until);
     }
 
     @Test
-    void renewalFromAnEarlierStreamIsIgnored() {
+    void aHeartbeatAnswerRenewsNoLease() {
         AgentRig rig = new AgentRig().leading(1, ME);
         rig.pass(500);
         long until = rig.core.leaseUntilNs();
-        long oldStream = rig.stream;
-        LeaseRenewal renewal = rig.renewal(rig.heartbeat().getSequence()).build();
-        rig.core.disconnected(oldStream, "broken", rig.nowNs);
-        rig.core.received(
-                oldStream, SessionDown.newBuilder().setRenewal(renewal).build(), rig.nowNs);
+        rig.answer(rig.renewal(rig.heartbeat().getSequence()));
         assertThat(rig.core.leaseUntilNs()).isEqualTo(until);
     }
 
     @Test
-    void renewalOfAHeartbeatThatWasNeverSentIsIgnored() {
+    void renewalOfARequestThatWasNeverSentIsIgnored() {
         AgentRig rig = new AgentRig().leading(1, ME);
         long until = rig.core.leaseUntilNs();
         rig.pass(500);
-        rig.renew(rig.renewal(999));
+        rig.grant(rig.promise().setSequence(999));
         assertThat(rig.core.leaseUntilNs()).isEqualTo(until);
     }
 
@@ -139,12 +133,7 @@ class AgentLeaseTest {
         Ownership ownership = rig.owned();
         rig.freeze(1600);
         assertThat(ownership.isValid()).isFalse();
-        rig.core.received(
-                rig.stream,
-                SessionDown.newBuilder()
-                        .setRenewal(rig.renewal(rig.heartbeat().getSequence()))
-                        .build(),
-                rig.nowNs);
+        rig.core.promised(rig.promise().build(), rig.nowNs);
         assertThat(ownership.isValid()).isFalse();
         assertThat(rig.core.hasLease()).isTrue();
     }

@@ -21,7 +21,7 @@ class AgentRelayTest {
     void reachAFollower() {
         rig.core.controllerAnnounced(controller, 1, rig.nowNs);
         rig.pass(500);
-        rig.renew(rig.renewal(rig.heartbeat().getSequence()).setLeaseMs(0));
+        rig.answer(rig.renewal(rig.heartbeat().getSequence()));
         rig.pass(2_400);
         assertThat(rig.closed)
                 .as("a slow session is kept, because no lease depends on it")
@@ -102,7 +102,7 @@ class AgentRelayTest {
     private void passRelayed(long ms) {
         for (long left = ms; left > 0; left -= 100) {
             rig.pass(100);
-            var renewal = rig.renewal(rig.heartbeat().getSequence()).setLeaseMs(0);
+            var renewal = rig.renewal(rig.heartbeat().getSequence());
             rig.core.received(
                     relayed, SessionDown.newBuilder().setRenewal(renewal).build(), rig.nowNs);
         }

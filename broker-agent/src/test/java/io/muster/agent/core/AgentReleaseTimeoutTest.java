@@ -93,6 +93,7 @@ class AgentReleaseTimeoutTest {
 
         int result = ownership.guardAndConfirm(() -> {
             revoke();
+            rig.passWithLease(10); // the controller says that the hand-over is required
             assertThat(rig.call().timeLeft()).isEqualTo(Duration.ofMinutes(2));
             rig.passWithLease(119_000);
             return 7;

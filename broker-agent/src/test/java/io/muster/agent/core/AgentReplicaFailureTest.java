@@ -204,19 +204,6 @@ class AgentReplicaFailureTest {
     }
 
     @Test
-    void underAnOlderControllerLostDataStaysClosedWhileTheImageReliesOnIt() {
-        rig.controllerIsOlder = true;
-        rig.replicating(2).finishCalls();
-        fail(true);
-
-        assertThat(rig.heartbeatsDuring(5_000)).anyMatch(heartbeat -> heartbeat.getBecameUnreadyCount() == 1);
-        assertThat(rig.calls).isEmpty();
-        rig.apply(rig.log.change("log", edit -> edit.ready(ME, false)));
-        rig.passWithLease(600);
-        assertThat(rig.callKinds()).containsExactly(PREPARE);
-    }
-
-    @Test
     void aLostReplicaIsStillDroppedAndALateDeclarationIsIgnored() {
         rig.replicating(2).finishCalls();
         fail(true);

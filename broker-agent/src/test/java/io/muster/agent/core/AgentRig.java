@@ -20,6 +20,7 @@ import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.Applied;
 import io.muster.rpc.v1.BrokerVitals;
 import io.muster.rpc.v1.Heartbeat;
+import io.muster.rpc.v1.LeasePromise;
 import io.muster.rpc.v1.LeaseRenewal;
 import io.muster.rpc.v1.LeaseRequest;
 import io.muster.rpc.v1.OptionalReleases;
@@ -30,14 +31,16 @@ import io.muster.rpc.v1.SessionDown;
 import io.muster.rpc.v1.SessionRefused;
 import io.muster.rpc.v1.SessionUp;
 import io.muster.rpc.v1.StatusUpdate;
+import io.muster.rpc.v1.VoterSet;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/** An agent core (broker 1) with a clock, a controller and an application that the test plays by hand. */
+/** An agent core (broker 1) with a clock, a controller, a sole voter and an application that the test plays by hand. */
 final class AgentRig implements AgentOutputs, AgentListener {
     static final int ME = 1;
     static final long MS = 1_000_000L;
@@ -74,12 +77,12 @@ final class AgentRig implements AgentOutputs, AgentListener {
     final Set<CallbackKind> implemented = EnumSet.noneOf(CallbackKind.class);
 
     boolean hasPrepare = true;
-    /** What the controller says of optional hand-overs; null for one of an earlier release. */
+    /** What the controller says of optional hand-overs; null if there are none. */
     @Nullable
     OptionalReleases optionalReleases;
 
-    /** What the controller says to the rollout gate; null for one of an earlier release. */
-    RolloutVerdict.@Nullable Builder rollout;
+    /** What the controller says to the rollout gate. */
+    RolloutVerdict.Builder rollout = RolloutVerdict.newBuilder().setStart(RolloutVerdict.Start.ROLLING);
 
     final AgentSettings settings;
     final AgentCore core;
@@ -228,7 +231,7 @@ final class AgentRig implements AgentOutputs, AgentListener {
         tick();
     }
 
-    /** Lets time pass while the controller confirms every heartbeat. */
+    /** Lets time pass while the controller confirms every heartbeat, and the voter renews the lease. */
     void passWithLease(long ms) {
         for (long left = ms; left > 0; left -= 100) {
             pass(Math.min(100, left));
@@ -268,20 +271,17 @@ final class AgentRig implements AgentOutputs, AgentListener {
 
     long controllersLogId;
 
-    boolean controllerReadsCopies = true;
-    boolean controllerIsOlder;
-
     void registered(long epoch) {
         down(SessionDown.newBuilder()
                 .setRegistered(Registered.newBuilder()
                         .setBrokerEpoch(epoch)
                         .setLogId(controllersLogId)
-                        .setReadsCopyReports(controllerReadsCopies)
-                        .setRecordsLostReplicas(!controllerIsOlder)
-                        .setRetriesFailedLeads(!controllerIsOlder)
-                        .setAcceptsHandOverOffers(!controllerIsOlder)
-                        .setStoresCheckpoints(!controllerIsOlder)
-                        .setJudgesRollouts(rollout != null)
+                        .setReadsCopyReports(true)
+                        .setRecordsLostReplicas(true)
+                        .setRetriesFailedLeads(true)
+                        .setAcceptsHandOverOffers(true)
+                        .setStoresCheckpoints(true)
+                        .setJudgesRollouts(true)
                         .setControllerEpoch(1)
                         .setHeartbeatIntervalMs(500)
                         .addAllLeaderlessResources(leaderlessResources)
@@ -290,24 +290,45 @@ final class AgentRig implements AgentOutputs, AgentListener {
     }
 
     LeaseRenewal.Builder renewal(long sequence) {
-        LeaseRenewal.Builder renewal = LeaseRenewal.newBuilder();
-        if (optionalReleases != null) {
-            renewal.setOptionalReleases(optionalReleases);
-        }
-        if (rollout != null) {
-            renewal.setRollout(rollout);
-        }
-        return renewal.setSequence(sequence)
-                .setLeaseMs(2000)
+        long offset = log.image().nextOffset();
+        return LeaseRenewal.newBuilder()
+                .setSequence(sequence)
+                .setOptionalReleases(Objects.requireNonNullElse(
+                        optionalReleases,
+                        OptionalReleases.newBuilder().setOffset(offset).build()))
+                .setRollout(rollout)
                 .setState(BrokerState.UNFENCED)
-                .setCommittedOffset(log.image().nextOffset());
+                .setCommittedOffset(offset);
     }
 
-    void renew(LeaseRenewal.Builder renewal) {
+    /** The voter's answer to the newest lease request. */
+    LeasePromise.Builder promise() {
+        return LeasePromise.newBuilder()
+                .setSequence(leaseRequests.get(leaseRequests.size() - 1).getSequence())
+                .setRaftId("a")
+                .addVoterSets(VoterSet.newBuilder().addRaftIds("a"))
+                .setLogId(controllersLogId)
+                .setLeaseMs(2000)
+                .setAppliedOffset(log.image().nextOffset());
+    }
+
+    void grant(LeasePromise.Builder promise) {
+        core.promised(promise.build(), nowNs);
+        tick();
+    }
+
+    /** Answers a heartbeat, which renews no lease. */
+    void answer(LeaseRenewal.Builder renewal) {
         down(SessionDown.newBuilder().setRenewal(renewal).build());
     }
 
-    /** Confirms the newest heartbeat. */
+    /** Answers a heartbeat, and grants the newest lease request. */
+    void renew(LeaseRenewal.Builder renewal) {
+        core.received(stream, SessionDown.newBuilder().setRenewal(renewal).build(), nowNs);
+        grant(promise());
+    }
+
+    /** The same for the newest heartbeat. */
     void renew() {
         renew(renewal(heartbeat().getSequence()));
     }

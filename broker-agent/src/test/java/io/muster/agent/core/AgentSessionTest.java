@@ -79,10 +79,10 @@ class AgentSessionTest {
     void takesOverTheTimingsOfEachRenewal() {
         rig.active();
         rig.pass(500);
-        rig.renew(rig.renewal(rig.heartbeat().getSequence())
-                .setLeaseMs(900)
+        rig.answer(rig.renewal(rig.heartbeat().getSequence())
                 .setHeartbeatIntervalMs(100)
                 .setReleaseTimeoutMs(70));
+        rig.grant(rig.promise().setLeaseMs(900));
         assertThat(rig.core.leaseNs()).isEqualTo(900 * MS);
         assertThat(rig.core.releaseTime()).hasMillis(70);
         int before = rig.heartbeats().size();
@@ -156,7 +156,10 @@ class AgentSessionTest {
     @Test
     void controllerThatLeavesHeartbeatsUnansweredIsGivenUp() {
         rig.active();
-        rig.pass(1600);
+        for (int i = 0; i < 6; i++) {
+            rig.pass(500);
+            rig.grant(rig.promise());
+        }
         assertThat(rig.closed).isNotEmpty();
         assertThat(rig.connects.size()).isGreaterThan(1);
         assertThat(rig.core.state()).isEqualTo(AgentState.ACTIVE);

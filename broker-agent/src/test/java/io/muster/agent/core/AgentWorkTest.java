@@ -123,6 +123,7 @@ class AgentWorkTest {
         Ownership ownership = rig.owned();
         ownership.guard(() -> {
             revoke();
+            rig.passWithLease(10); // the controller says that the hand-over is required
             rig.returnAll();
             rig.pass(10);
             assertThat(rig.heartbeat().getReleasedList()).isEmpty();

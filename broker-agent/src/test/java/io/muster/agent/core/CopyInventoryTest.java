@@ -74,10 +74,8 @@ class CopyInventoryTest {
     }
 
     @Test
-    void nothingWaitsIfTheReplicaIsStoredOrNothingIsDeclaredOrTheControllerIsOlder() {
-        AgentRig underOlder = stopped(EMPTY);
-        underOlder.controllerReadsCopies = false;
-        for (AgentRig rig : List.of(stopped(new LocalData("data", STORED)), stopped(LocalData.UNKNOWN), underOlder)) {
+    void nothingWaitsIfTheReplicaIsStoredOrNothingIsDeclared() {
+        for (AgentRig rig : List.of(stopped(new LocalData("data", STORED)), stopped(LocalData.UNKNOWN))) {
             assertThat(register(rig).heartbeat().getWantsUnfenced()).isTrue();
             assertThat(rig.callKinds()).containsExactly(CallbackKind.PREPARE);
         }

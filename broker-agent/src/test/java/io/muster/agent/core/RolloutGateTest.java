@@ -26,10 +26,9 @@ class RolloutGateTest {
     private static final IllegalStateException BROKEN = new IllegalStateException("no such column");
 
     private final AgentRig rig = new AgentRig();
-    private final RolloutVerdict.Builder verdict = RolloutVerdict.newBuilder().setStart(RolloutVerdict.Start.ROLLING);
+    private final RolloutVerdict.Builder verdict = rig.rollout;
 
     private void join() {
-        rig.rollout = verdict;
         rig.active();
     }
 
@@ -299,18 +298,5 @@ class RolloutGateTest {
         pending.setServedElsewhere(true);
         rig.passWithLease(1_500);
         assertThat(reportedAsPending()).isEmpty();
-    }
-
-    @Test
-    void underAnOlderControllerOnlyServiceElsewhereClosesIt() {
-        rig.active();
-        offer("orders");
-        rig.returns(rig.call(), BROKEN);
-        rig.apply(rig.log.change("orders", edit -> edit.leader(PartitionState.NONE)));
-        assertThat(after(1_000)).isEqualTo(State.WAITING);
-
-        rig.pass(600);
-        rig.renew(rig.renewal(rig.heartbeat().getSequence()).addServedElsewhere(orders()));
-        assertThat(after(20_000)).isEqualTo(State.FAILED);
     }
 }

@@ -167,6 +167,7 @@ class StatusReportsTest {
     void aGuardedActionThatOutlastsItsOwnershipIsStuck() throws Exception {
         rig.leading(1, ME).owned().guard(() -> {
             revoke();
+            rig.passWithLease(10); // the controller says that the hand-over is required
             rig.returnAll();
             rig.passWithLease(10_000);
             assertReported(State.STUCK, "a guarded action has not returned");

@@ -1,9 +1,16 @@
 package io.muster.agent.script;
 
+import io.grpc.BindableService;
 import io.grpc.stub.StreamObserver;
 import io.muster.log.v1.BrokerState;
+import io.muster.metadata.image.broker.Broker;
+import io.muster.rpc.v1.ControllerNotice;
 import io.muster.rpc.v1.Heartbeat;
+import io.muster.rpc.v1.LeasePromise;
 import io.muster.rpc.v1.LeaseRenewal;
+import io.muster.rpc.v1.LeaseRequest;
+import io.muster.rpc.v1.LeaseServiceGrpc;
+import io.muster.rpc.v1.OptionalReleases;
 import io.muster.rpc.v1.RefusalCode;
 import io.muster.rpc.v1.Registered;
 import io.muster.rpc.v1.Released;
@@ -11,16 +18,18 @@ import io.muster.rpc.v1.SessionDown;
 import io.muster.rpc.v1.SessionRefused;
 import io.muster.rpc.v1.SessionServiceGrpc;
 import io.muster.rpc.v1.SessionUp;
+import io.muster.rpc.v1.VoterSet;
+import io.muster.rpc.v1.WatchControllerRequest;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * A controller with one broker, id 1: registers it, unfences it when it asks, confirms every heartbeat, and hands everything
+ * A controller with one broker, id 1: registers it, unfences it when it asks, confirms every heartbeat, renews its lease, and hands everything
  * to nobody when it wants to stop. Thread-safe.
  */
 public final class ScriptedController extends SessionServiceGrpc.SessionServiceImplBase {
     public final List<Released> acks = new CopyOnWriteArrayList<>();
-    /** While true, heartbeats are not answered. */
+    /** While true, heartbeats and lease requests are not answered. */
     public volatile boolean silent;
     /** When set, sessions are refused with it. */
     public volatile RefusalCode refusal = RefusalCode.REFUSAL_CODE_UNSPECIFIED;
@@ -55,6 +64,57 @@ public final class ScriptedController extends SessionServiceGrpc.SessionServiceI
                 down.onCompleted();
             }
         };
+    }
+
+    /** The lease service of the same node, as the sole voter. */
+    public BindableService leases() {
+        return new LeaseServiceGrpc.LeaseServiceImplBase() {
+            @Override
+            public StreamObserver<LeaseRequest> renew(StreamObserver<LeasePromise> down) {
+                down.onNext(LeasePromise.newBuilder()
+                        .setClusterId(LogScript.CLUSTER)
+                        .setVoterId(9)
+                        .build());
+                return new StreamObserver<>() {
+                    @Override
+                    public void onNext(LeaseRequest request) {
+                        synchronized (feed) {
+                            if (!silent) {
+                                down.onNext(promise(request));
+                            }
+                        }
+                    }
+
+                    @Override
+                    public void onError(Throwable failure) {}
+
+                    @Override
+                    public void onCompleted() {
+                        down.onCompleted();
+                    }
+                };
+            }
+        };
+    }
+
+    private LeasePromise promise(LeaseRequest request) {
+        boolean isLive = log.image().broker(1).filter(Broker::isLive).isPresent();
+        return LeasePromise.newBuilder()
+                .setSequence(request.getSequence())
+                .setRaftId("a")
+                .addVoterSets(VoterSet.newBuilder().addRaftIds("a"))
+                .setLeaseMs(isLive ? 1500 : 0)
+                .setAppliedOffset(log.image().nextOffset())
+                .build();
+    }
+
+    @Override
+    public void watchController(WatchControllerRequest request, StreamObserver<ControllerNotice> down) {
+        down.onNext(ControllerNotice.newBuilder()
+                .setVoterId(9)
+                .setControllerEpoch(1)
+                .putVoters(9, "v:1")
+                .build());
     }
 
     private void register(SessionUp up, StreamObserver<SessionDown> down) {
@@ -96,7 +156,8 @@ public final class ScriptedController extends SessionServiceGrpc.SessionServiceI
         down.onNext(SessionDown.newBuilder()
                 .setRenewal(LeaseRenewal.newBuilder()
                         .setSequence(heartbeat.getSequence())
-                        .setLeaseMs(state == BrokerState.FENCED ? 0 : 1500)
+                        .setOptionalReleases(OptionalReleases.newBuilder()
+                                .setOffset(log.image().nextOffset()))
                         .setState(state)
                         .setCommittedOffset(log.image().nextOffset())
                         .setMayStop(heartbeat.getWantsToStop() && !leads && !releases))

@@ -80,7 +80,7 @@ class AgentTest {
     }
 
     private void start() {
-        voters.start("v:1", feed, controller);
+        voters.start("v:1", feed, controller, controller.leases());
         metrics.bind(agent::status, agent::failingJobs, agent::oldestActionSeconds);
         agent.start();
     }
@@ -148,7 +148,7 @@ class AgentTest {
     void survivesTheLossOfItsStreams() throws Exception {
         Ownership ownership = leading();
         voters.kill("v:1");
-        voters.start("v:1", feed, controller);
+        voters.start("v:1", feed, controller, controller.leases());
         long atTheCut = ownership.validUntilNanos();
         await().until(() -> ownership.validUntilNanos() - atTheCut > 1_000_000_000L);
         assertThat(ownership.isValid()).isTrue();

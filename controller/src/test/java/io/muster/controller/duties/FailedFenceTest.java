@@ -11,6 +11,7 @@ import io.muster.controller.decide.membership.SetFence;
 import io.muster.controller.decide.resource.CreateResource;
 import io.muster.controller.loop.DecisionMaker;
 import io.muster.controller.runtime.ControllerEvents;
+import io.muster.controller.runtime.ControllerSettings;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.log.v1.CauseKind;
@@ -20,7 +21,6 @@ import io.muster.metadata.log.LogListener;
 import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.PartitionRefs;
-import io.muster.rpc.v1.SessionDown;
 import io.muster.rpc.v1.SetBrokerFenceRequest;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -32,14 +32,14 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Fences in pieces that fail in the real decision loop, while the controller renews the leases. */
+/** Fences in pieces that fail in the real decision loop. */
 class FailedFenceTest {
     private static final long MS = 1_000_000;
     private static final int PARTITIONS = 120;
 
     /** Broker 2 is the subject; broker 3 is always healthy. */
     private static final class Cluster implements LogListener, AutoCloseable {
-        final Rig rig = new Rig(Rig.CONTROLLER_LEASES.withBytesPerPieceMax(64), ControllerEvents.NONE).lead();
+        final Rig rig = new Rig(ControllerSettings.DEFAULTS.withBytesPerPieceMax(64), ControllerEvents.NONE).lead();
         final Rig.Client two = rig.client(2);
         final Rig.Client three = rig.client(3);
         final Map<Long, Long> sentNs = new HashMap<>();
@@ -66,10 +66,10 @@ class FailedFenceTest {
                             .setResourceId(orders.id())
                             .addAllPartitions(
                                     IntStream.range(0, PARTITIONS).boxed().toList())));
-            client.beatWithoutLeaseRequest(heartbeat);
             if (client == two) {
-                sentNs.put(two.sequence, rig.nowNs);
+                sentNs.put(two.sequence + 1, rig.nowNs);
             }
+            client.beat(heartbeat);
         }
 
         void beatIfDue(boolean isTwoHeard) {
@@ -86,11 +86,10 @@ class FailedFenceTest {
         }
 
         long leaseLeftMs() {
-            return two.heard.stream()
-                    .map(SessionDown::getRenewal)
-                    .filter(renewal -> renewal.getLeaseMs() > 0)
-                    .mapToLong(renewal ->
-                            (sentNs.getOrDefault(renewal.getSequence(), 0L) - rig.nowNs) / MS + renewal.getLeaseMs())
+            return two.promised.stream()
+                    .filter(promise -> promise.getLeaseMs() > 0)
+                    .mapToLong(promise ->
+                            (sentNs.getOrDefault(promise.getSequence(), 0L) - rig.nowNs) / MS + promise.getLeaseMs())
                     .max()
                     .orElse(0);
         }
@@ -149,7 +148,7 @@ class FailedFenceTest {
             Rig rig = cluster.rig;
             int[] decided = {0};
             cluster.beforeFence(() -> {
-                if (++decided[0] == 1) { // other threads take a late heartbeat, and append its barrier
+                if (++decided[0] == 1) { // other threads take a late heartbeat and lease request
                     rig.nowNs += MS;
                     cluster.beat(cluster.two);
                     rig.controller.liveness().tick(rig.nowNs);
@@ -157,18 +156,15 @@ class FailedFenceTest {
                     fault.accept(rig);
                 }
             });
-            cluster.pass(2000, false);
+            cluster.pass(2700, false); // until the lease is withdrawn
             rig.loopStalled = true;
-            cluster.pass(1100, false);
-            rig.pass(300); // the next barrier may follow at once
+            cluster.pass(700, false);
             rig.loopStalled = false;
 
             rig.loop();
             cluster.rig.log.setBusy(false);
             assertThat(decided[0]).isGreaterThan(1);
-            assertThat(rig.quorum.tailLength())
-                    .as("the barrier and the first piece")
-                    .isEqualTo(2);
+            assertThat(rig.quorum.tailLength()).as("the first piece").isEqualTo(1);
             rig.quorum.commit(1);
             rig.quorum.deliver(1, 1);
             rig.controller.liveness().tick(rig.nowNs);

@@ -5,14 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.muster.config.BrokerKeys;
 import io.muster.config.Settings;
 import io.muster.controller.Rig;
+import io.muster.controller.lease.Promises;
 import io.muster.controller.liveness.SessionEnd;
 import io.muster.controller.runtime.ControllerEvents;
 import io.muster.controller.runtime.ControllerSettings;
 import io.muster.metadata.log.memory.InMemoryQuorum;
 import io.muster.metadata.log.memory.QuorumDriver;
 import io.muster.rpc.v1.Heartbeat;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Controllers with different session timeouts, one after the other: each waits for what those before it granted. */
@@ -26,13 +29,39 @@ class RecordTimingTest {
     private final Rig second = new Rig(SHORT, ControllerEvents.NONE, quorum, 2);
     private final Rig third = new Rig(SHORT, ControllerEvents.NONE, quorum, 3);
 
+    private final List<Rig> voters = List.of(first, second, third);
+
+    @BeforeEach
+    void connectVoters() {
+        voters.forEach(rig -> rig.controller.collectReportsFrom(onReport -> voters.stream()
+                .filter(other -> other != rig)
+                .forEach(other -> onReport.accept(other.controller.promises().report()))));
+    }
+
+    private void pass(long ms) {
+        for (long left = ms; left > 0; left -= 10) {
+            voters.forEach(rig -> rig.nowNs += 10 * MS);
+            voters.forEach(Rig::settle);
+        }
+    }
+
+    /** The lengths of the leases that the voters grant. */
+    private List<Long> renew(Rig.Client client) {
+        List<Long> leasesMs = new ArrayList<>();
+        for (Rig voter : voters) {
+            Promises.Stream stream = voter.controller.promises().open(promise -> leasesMs.add(promise.getLeaseMs()));
+            stream.onRequest(Rig.leaseRequest(client.id, client.epoch).build());
+            stream.close();
+        }
+        return leasesMs;
+    }
+
     private static ControllerSettings settings(long leaseMs, long sessionTimeoutMs) {
         return ControllerSettings.of(Settings.DEFAULTS
-                        .with(BrokerKeys.HEARTBEAT_INTERVAL_MS, 200L)
-                        .with(BrokerKeys.RPC_TIMEOUT_MS, 300L)
-                        .with(BrokerKeys.LEASE_MS, leaseMs)
-                        .with(BrokerKeys.SESSION_TIMEOUT_MS, sessionTimeoutMs))
-                .withFormatLevel(Rig.CONTROLLER_LEASES_LEVEL);
+                .with(BrokerKeys.HEARTBEAT_INTERVAL_MS, 200L)
+                .with(BrokerKeys.RPC_TIMEOUT_MS, 300L)
+                .with(BrokerKeys.LEASE_MS, leaseMs)
+                .with(BrokerKeys.SESSION_TIMEOUT_MS, sessionTimeoutMs));
     }
 
     private void leads(int voter, Rig rig) {
@@ -40,14 +69,12 @@ class RecordTimingTest {
         rig.settle();
     }
 
-    /** Broker 5 got its last lease from the first controller, and is silent from then on. */
+    /** Broker 5 got its last lease under the first controller, and is silent from then on. */
     private void aLeaseOfTheFirst() {
         leads(1, first);
         first.client(6);
         Rig.Client client = first.client(5);
-        client.beat();
-        first.pass(10);
-        assertThat(client.last().getRenewal().getLeaseMs()).isEqualTo(8000);
+        assertThat(renew(client)).containsOnly(8000L);
     }
 
     private long noted() {
@@ -58,11 +85,11 @@ class RecordTimingTest {
     void aControllerWithAShorterTimeoutFencesNobodyWhileLeasesOfTheLongerOneMayRun() {
         aLeaseOfTheFirst();
         leads(2, second);
-        second.pass(11_900);
+        pass(7900);
         assertThat(second.brokerState(5).isUnfenced())
                 .as("its lease of 8 s may run")
                 .isTrue();
-        second.pass(200);
+        pass(4200);
         assertThat(second.brokerState(5).isFenced()).isTrue();
     }
 
@@ -73,7 +100,7 @@ class RecordTimingTest {
         second.addresses.gone.add("i5");
         second.watchEnds(5, SessionEnd.BY_PEER);
         leads(2, second);
-        second.pass(50);
+        pass(50);
         assertThat(second.brokerState(5).isFenced()).isTrue();
     }
 
@@ -81,11 +108,11 @@ class RecordTimingTest {
     void theThirdControllerWaitsForTheFirstOnesLeasesIfTheSecondWasShort() {
         aLeaseOfTheFirst();
         leads(2, second);
-        second.pass(1000);
+        pass(1000);
         leads(3, third);
-        third.pass(10_000);
+        pass(6900);
         assertThat(third.brokerState(5).isUnfenced())
-                .as("11 s after its last lease")
+                .as("its lease of 8 s may run")
                 .isTrue();
         assertThat(noted()).isEqualTo(12_000);
     }
@@ -94,49 +121,41 @@ class RecordTimingTest {
     void theNoteIsLoweredOnlyAfterTheLongerOneIsOver() {
         aLeaseOfTheFirst();
         leads(2, second);
-        second.pass(11_900);
+        pass(7900);
         assertThat(noted()).isEqualTo(12_000);
-        second.pass(1200);
+        pass(4200);
         assertThat(noted()).isEqualTo(1500);
 
-        second.pass(10_000); // a third loss within the window would start a fencing hold
+        pass(10_000); // a third loss within the window would start a fencing hold
         Rig.Client client = second.client(7);
-        client.beat();
-        second.pass(10);
+        renew(client);
         leads(3, third);
-        third.pass(1700);
+        pass(1700);
         assertThat(third.brokerState(7).isFenced())
                 .as("from here on the short one counts")
                 .isTrue();
     }
 
     @Test
-    void noLeaseIsGivenBeforeTheLongerTimeoutIsNoted() {
+    void noLongerLeaseIsGivenBeforeTheLongerTimeoutIsNoted() {
         leads(2, second);
-        second.client(5);
-        assertThat(noted()).isEqualTo(1500);
+        Rig.Client client = second.client(5);
+
         quorum.lead(1);
-        Rig.Client client = first.new Client(5);
-        client.epoch = first.brokerState(5).epoch();
         first.loop();
         assertThat(noted()).isEqualTo(1500);
-        assertThat(first.controller.liveness().sessions().open(5, client.epoch, client.session, first.nowNs))
-                .isTrue();
-        first.controller
-                .liveness()
-                .sessions()
-                .heartbeat(5, client.epoch, client.session, 1, first.log.image().nextOffset(), first.nowNs);
-        first.controller.liveness().onBarrier(quorum.term(), 0);
-        assertThat(client.renewals()).isZero();
+        assertThat(renew(client)).containsOnly(900L);
+
         first.settle();
         assertThat(noted()).isEqualTo(12_000);
+        assertThat(renew(client)).containsOnly(8000L);
     }
 
     @Test
     void equalSettingsWriteNothing() {
         leads(2, second);
         second.client(5).beat(Heartbeat.newBuilder().setWantsUnfenced(true));
-        second.pass(100);
+        pass(100);
         long before = second.log.image().nextOffset();
         leads(3, third);
         third.nowNs += 100 * MS;

@@ -127,6 +127,7 @@ class ReleaseDeadlinesTest {
     @ValueSource(booleans = {true, false})
     void anOptionalMoveIsNotCancelledDuringTheReleaseThatFollowsItsActions(boolean haveEnded) {
         balance(partition(), next.id);
+        old.addsStatus = false;
         old.beat(Heartbeat.newBuilder()
                 .setWantsUnfenced(true)
                 .setStatus(StatusUpdate.getDefaultInstance())
@@ -154,6 +155,7 @@ class ReleaseDeadlinesTest {
         Supplier<PartitionState> state = () -> rig.log.image().partitionAt(tokens.slotOf(0));
         Rig.Client owner = state.get().leader() == old.id ? old : next;
         balance(state.get(), owner == old ? next.id : old.id);
+        owner.addsStatus = false;
         owner.beat(Heartbeat.newBuilder()
                 .setWantsUnfenced(true)
                 .setStatus(StatusUpdate.getDefaultInstance())
@@ -180,26 +182,6 @@ class ReleaseDeadlinesTest {
         assertThat(partition().releasing()).isEqualTo(old.id);
         assertThat(old.last().getRenewal().getOptionalReleases().getPartitionsList())
                 .isEmpty();
-    }
-
-    @Test
-    void aBrokerOfTheEarlierReleaseDoesNotLoseItsLeaseForBalancingATokenFencedPartition() {
-        Rig.Client earlier = rig.new Client(old.id);
-        earlier.enforcesReleaseTimeout = false;
-        old = earlier.register();
-        rig.ask(new CreateResource(CreateResourceRequest.newBuilder()
-                .setName("shards")
-                .setPartitions(2)
-                .setReplicas(2)
-                .setOwnership(OwnershipMode.TOKEN_FENCED)
-                .build()));
-        Resource shards = rig.log.image().resource("shards").orElseThrow();
-        int led = shards.slotOf(rig.log.image().partitionAt(shards.slotOf(0)).leader() == old.id ? 0 : 1);
-        balance(rig.log.image().partitionAt(led), next.id);
-
-        passWithHeartbeats(1100);
-
-        assertThat(rig.log.image().partitionAt(led).isHandingOver()).isFalse();
     }
 
     @Test
@@ -387,25 +369,6 @@ class ReleaseDeadlinesTest {
 
         assertThat(old.renewals()).isGreaterThan(leases + 10);
         assertThat(partition().releasing()).isEqualTo(old.id);
-    }
-
-    @Test
-    void aBrokerOfTheEarlierReleaseLosesItsLeaseBeforeTheNextOwnerIsGranted() {
-        Rig.Client earlier = rig.new Client(old.id);
-        earlier.enforcesReleaseTimeout = false;
-        old = earlier.register();
-        passWithHeartbeats(500);
-        move();
-        passWithHeartbeats(1100);
-        long leases = old.renewals();
-
-        passWithHeartbeats(1400);
-        assertThat(old.renewals()).isEqualTo(leases);
-        assertThat(partition().releasing()).isEqualTo(old.id);
-
-        passWithHeartbeats(1200);
-        assertThat(partition().leader()).isEqualTo(next.id);
-        assertThat(old.renewals()).isGreaterThan(leases);
     }
 
     @Test

@@ -9,7 +9,6 @@ import io.muster.log.v1.StateKind;
 import io.muster.rpc.v1.AlterResourceRequest;
 import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.Heartbeat;
-import io.muster.rpc.v1.Register;
 import io.muster.rpc.v1.StatusUpdate;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -33,8 +32,8 @@ class RetryDutyTest {
 
             rig.lead();
             List<Rig.Client> again = List.of(rig.new Client(1), rig.new Client(2));
-            again.forEach(client -> client.send(Register.newBuilder().setReportsStatus(true)));
-            rig.settle();
+            again.forEach(client -> client.addsStatus = false);
+            again.forEach(Rig.Client::register);
             long offset = rig.log.image().nextOffset();
             rig.pass(5000, () -> again.forEach(Rig.Client::beat));
             assertThat(rig.log.image().nextOffset()).isEqualTo(offset);

@@ -7,26 +7,19 @@ import io.muster.controller.Rig;
 import io.muster.controller.decide.cluster.LiftHold;
 import io.muster.controller.decide.membership.FenceBroker;
 import io.muster.controller.decide.membership.SetFence;
-import io.muster.controller.runtime.ControllerEvents;
 import io.muster.log.v1.BrokerState;
 import io.muster.rpc.v1.ChangeReply;
 import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.LiftFencingHoldRequest;
 import io.muster.rpc.v1.RefusalCode;
 import io.muster.rpc.v1.SetBrokerFenceRequest;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Liveness, sessions and the loop together, on fake time. */
 class LivenessRulesTest {
-    private Rig rig = new Rig().lead();
-
-    private void useControllerLeases() {
-        rig.close();
-        rig = new Rig(Rig.CONTROLLER_LEASES, ControllerEvents.NONE).lead();
-    }
+    private final Rig rig = new Rig().lead();
 
     @Test
     void aBrokerThatIsReadyIsUnfencedAndGetsLeases() {
@@ -38,61 +31,44 @@ class LivenessRulesTest {
     }
 
     @Test
-    void aHeartbeatIsConfirmedOnlyByAnEntryHandedInAfterItArrived() {
-        useControllerLeases();
-        Rig.Client client = rig.client(2);
-        rig.pass(1000);
+    void aSessionIsConfirmedOnlyByAnEntryHandedInAfterItsFirstHeartbeat() {
+        Rig.Client client = newSession();
         CompletableFuture<Long> before = rig.submit(new Note("before"));
         rig.loop(); // handed in, not committed
         assertThat(before).isNotDone();
-        long renewals = client.renewals();
+
         rig.nowNs += 1;
         client.beat();
-
         rig.quorum.settle();
         rig.loop();
         rig.controller.liveness().tick(rig.nowNs);
-        assertThat(client.renewals())
+        assertThat(client.last().hasRenewal())
                 .as("the entry was handed in before the heartbeat came")
-                .isEqualTo(renewals);
+                .isFalse();
 
-        rig.settle(); // the tick has asked for a barrier
-        assertThat(client.renewals()).isEqualTo(renewals + 1);
+        rig.quorum.settle(); // the tick has asked for a barrier
+        rig.controller.liveness().tick(rig.nowNs);
+        assertThat(client.last().hasRenewal()).isTrue();
+    }
+
+    private Rig.Client newSession() {
+        rig.client(2);
+        rig.pass(1000);
+        return rig.new Client(2).register();
     }
 
     @Test
     void anyEntryConfirmsSoThatABusyLogNeedsNoBarrier() {
-        Rig.Client client = rig.client(2);
-        rig.pass(1000);
+        Rig.Client client = newSession();
         long barriers = rig.controller.liveness().barriers();
-        long renewals = client.renewals();
         client.beat();
         rig.nowNs += 1;
-        rig.ask(new Note("after"));
-
-        assertThat(client.renewals()).isEqualTo(renewals + 1);
+        rig.submit(new Note("after"));
+        rig.loop();
+        rig.quorum.settle();
+        rig.controller.liveness().tick(rig.nowNs);
+        assertThat(client.last().hasRenewal()).isTrue();
         assertThat(rig.controller.liveness().barriers()).isEqualTo(barriers);
-    }
-
-    @Test
-    void barriersComeAtMostOnceEveryHalfHeartbeat() {
-        useControllerLeases();
-        List<Rig.Client> clients = new ArrayList<>();
-        for (int id = 10; id < 30; id++) {
-            clients.add(rig.client(id));
-        }
-        long barriers = rig.controller.liveness().barriers();
-        rig.pass(
-                5000,
-                () -> clients.forEach(c -> {
-                    if ((rig.nowNs / 10_000_000 + c.id) % 50 == 0) {
-                        c.beat();
-                    }
-                }));
-
-        assertThat(rig.controller.liveness().barriers() - barriers).isBetween(5L, 21L);
-        assertThat(clients)
-                .allSatisfy(c -> assertThat(rig.brokerState(c.id).isUnfenced()).isTrue());
     }
 
     @Test
@@ -107,36 +83,37 @@ class LivenessRulesTest {
     }
 
     @Test
-    void theFailureOfAnEarlierFenceRenewsNoLeaseDuringALaterOne() {
-        useControllerLeases();
+    void theFailureOfAnEarlierFenceDoesNotCancelALaterOne() {
         Rig.Client client = rig.client(2);
-        FencingDecision earlier = decideFenceForSilence();
+        FencingDecision earlier = decideFence(client, "earlier");
         rig.loopStalled = false;
+        client.beat(Heartbeat.newBuilder());
         rig.ask(new FenceBroker(2, client.epoch, earlier.kind(), earlier.reason()));
         beating(1000, client);
         assertThat(rig.brokerState(2).isUnfenced()).isTrue();
-        FencingDecision later = decideFenceForSilence();
-        long renewals = client.renewals();
+        FencingDecision later = decideFence(client, "later");
 
         rig.controller.liveness().failures().fencingFailed(earlier, rig.nowNs);
-        beating(1000, client);
-        assertThat(client.renewals()).isEqualTo(renewals);
+        assertThat(brokersToFence()).isEmpty();
 
         rig.controller.liveness().failures().fencingFailed(later, rig.nowNs);
-        beating(1000, client);
-        assertThat(client.renewals()).isGreaterThan(renewals);
+        assertThat(brokersToFence()).hasSize(1);
     }
 
     /** Takes the decision in place of the loop, which stays stalled. */
-    private FencingDecision decideFenceForSilence() {
+    private FencingDecision decideFence(Rig.Client client, String unhealthyReason) {
         rig.loopStalled = true;
-        rig.pass(3100);
-        List<FencingDecision> decisions = rig.controller
+        client.beat(Heartbeat.newBuilder().setUnhealthyReason(unhealthyReason));
+        List<FencingDecision> decisions = brokersToFence();
+        assertThat(decisions).hasSize(1);
+        return decisions.get(0);
+    }
+
+    private List<FencingDecision> brokersToFence() {
+        return rig.controller
                 .liveness()
                 .failures()
                 .brokersToFence(rig.nowNs, rig.log.image().clockMs());
-        assertThat(decisions).hasSize(1);
-        return decisions.get(0);
     }
 
     @Test
@@ -169,8 +146,7 @@ class LivenessRulesTest {
     }
 
     @Test
-    void aNewControllerStartsEveryClockAgainAndKeepsEveryDeadline() {
-        useControllerLeases();
+    void aNewControllerKeepsEveryDeadline() {
         rig.client(2);
         rig.pass(2500);
         rig.quorum.depose(1, "test");
@@ -178,10 +154,8 @@ class LivenessRulesTest {
         rig.lead();
         assertThat(rig.controller.liveness().liveWithoutDeadline(rig.log.image()))
                 .isEmpty();
-
-        rig.pass(2900);
         assertThat(rig.brokerState(2).isUnfenced()).isTrue();
-        rig.pass(200);
+        rig.pass(3100);
         assertThat(rig.brokerState(2).isFenced()).isTrue();
     }
 
@@ -274,7 +248,7 @@ class LivenessRulesTest {
         fenced.beat(Heartbeat.newBuilder().setWantsUnfenced(false));
         rig.pass(300);
 
-        assertThat(fenced.last().getRenewal().getLeaseMs()).isZero();
+        assertThat(fenced.renewals()).isZero();
         assertThat(fenced.last().getRenewal().getState()).isEqualTo(BrokerState.FENCED);
     }
 

@@ -168,7 +168,6 @@ class MajorityLeasesTest {
 
         assertThat(renew(broker(11))).isEqualTo(3);
         assertThat(broker(11).last().getRenewal().getSequence()).isEqualTo(broker(11).sequence);
-        assertThat(broker(11).last().getRenewal().getLeaseMs()).isZero();
         assertThat(quorum.committed()).hasSize(entries);
     }
 
@@ -484,7 +483,7 @@ class MajorityLeasesTest {
     }
 
     @Test
-    void evidenceFromAnEarlierWithdrawalOrFromTheOldProtocolFencesNobody() {
+    void evidenceFromAnEarlierWithdrawalFencesNobody() {
         long epoch = broker(11).epoch;
         MetadataImage first = change(leader().log.image(), epoch, WithdrawLeases.Reason.SILENT);
         MetadataImage restored = change(first, epoch, WithdrawLeases.Reason.RESTORED);
@@ -494,7 +493,6 @@ class MajorityLeasesTest {
         assertThat(List.of(first, restored, second))
                 .map(image -> fences(lease, image))
                 .containsExactly(true, false, false);
-        assertThat(fences(new ExpiredLease(11, epoch, true, 0), first)).isFalse();
     }
 
     private static boolean fences(ExpiredLease lease, MetadataImage image) {

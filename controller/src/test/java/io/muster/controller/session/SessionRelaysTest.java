@@ -99,13 +99,11 @@ class SessionRelaysTest implements RelayTransport.Upstream {
     }
 
     @Test
-    void refusesAnUntriedControllerASecondHopItsOwnBrokerAndAnEarlierLevel() {
-        Rig earlier = follower(ControllerSettings.DEFAULTS.withFormatLevel(Rig.CONTROLLER_LEASES_LEVEL));
+    void refusesAnUntriedControllerASecondHopAndItsOwnBroker() {
         assertThat(List.of(
                         open(rig, request(7).setUnreachable(0, "voter:3")),
                         open(rig, request(7).setRelayedBy(3)),
-                        open(rig, request(1)),
-                        open(earlier, request(7))))
+                        open(rig, request(1))))
                 .allMatch(client -> client.last().getRefused().getCode() == RefusalCode.NOT_CONTROLLER);
         assertThat(forwarded).isEmpty();
     }

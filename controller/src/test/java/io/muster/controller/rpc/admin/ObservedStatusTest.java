@@ -44,8 +44,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** From heartbeats to the health verdict. Three brokers each have a replica of six durable partitions, and lead two. */
 class ObservedStatusTest {
@@ -78,14 +76,13 @@ class ObservedStatusTest {
     }
 
     private void connectAll() {
-        List.of(1, 2, 3).forEach(id -> connect(id, true));
+        List.of(1, 2, 3).forEach(id -> connect(id));
         pass(500);
     }
 
-    private void connect(int id, boolean reportsStatus) {
-        Rig.Client client = rig.new Client(id);
-        client.send(Register.newBuilder().setReportsStatus(reportsStatus));
-        rig.settle();
+    private void connect(int id) {
+        Rig.Client client = rig.new Client(id).register();
+        client.addsStatus = false;
         brokers.put(id, client);
     }
 
@@ -333,16 +330,15 @@ class ObservedStatusTest {
         assertThat(rig.controller.unservedTime().partitionSeconds() - before).isEqualTo(6 * 60);
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void aMissingReportIsUnknownAndAlarmsUnlessTheReleaseSendsNone(boolean reportsStatus) {
+    @Test
+    void aMissingReportIsUnknownAndAlarms() {
         int leader = first().leader();
-        connect(leader, reportsStatus);
+        connect(leader);
         edits.put(leader, Heartbeat.Builder::clearStatus);
         pass(5_000);
         assertThat(counts().getUnknown()).isEqualTo(rig.log.image().work(leader).leaders());
-        assertThat(observe().confirmsCopy(first(), leader)).isEqualTo(!reportsStatus);
-        assertThat(health().getHealth()).isEqualTo(reportsStatus ? Severity.WARNING : Severity.HEALTHY);
+        assertThat(observe().confirmsCopy(first(), leader)).isFalse();
+        assertThat(health().getHealth()).isEqualTo(Severity.WARNING);
     }
 
     @Test
@@ -389,7 +385,7 @@ class ObservedStatusTest {
         assertThat(health().getFindings(0).getSentence()).contains("broker 9", "formatted again");
         rig.controller.observed().refusals().refused(9, "retry", true, rig.nowNs);
         assertThat(runbooks()).contains("MusterBrokersRefused");
-        connect(9, true);
+        connect(9);
         assertThat(runbooks()).doesNotContain("MusterBrokersRefused");
     }
 

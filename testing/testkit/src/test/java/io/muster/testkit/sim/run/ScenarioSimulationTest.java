@@ -186,9 +186,11 @@ class ScenarioSimulationTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
     void aLeaderWhoseDiskHangsHandsLeadershipOnBeforeALeaseLapses(long seed) {
-        SimCluster cluster = formed(seed);
+        Formed formed = form(seed);
+        SimCluster cluster = formed.cluster();
         int hung = cluster.quorum().leader();
         cluster.quorum().hangDisk(hung, true);
+        formed.operator().resources().create("written", 1, 1, false);
         cluster.runFor(10 * SECOND);
         assertThat(cluster.quorum().leader()).isPositive().isNotEqualTo(hung);
         cluster.quorum().hangDisk(-1, false);
@@ -201,9 +203,11 @@ class ScenarioSimulationTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2})
     void aLeaderThatDoesNotMonitorItsDiskStaysTheLeader(long seed) {
-        SimCluster cluster = formed(seed);
+        Formed formed = form(seed);
+        SimCluster cluster = formed.cluster();
         int hung = cluster.quorum().leader();
         cluster.quorum().hangDisk(hung, false);
+        formed.operator().resources().create("written", 1, 1, false);
         cluster.runFor(10 * SECOND);
         assertThat(cluster.quorum().leader()).isEqualTo(hung);
     }
