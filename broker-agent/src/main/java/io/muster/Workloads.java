@@ -6,6 +6,7 @@ import io.muster.agent.Partition;
 import io.muster.agent.Preparation;
 import io.muster.agent.ReplicaView;
 import io.muster.agent.Workload;
+import io.muster.agent.core.port.DropPermit;
 import io.muster.agent.work.Forwarding;
 import io.muster.agent.work.Restricted;
 import io.muster.metadata.image.broker.HandledResources;
@@ -298,7 +299,7 @@ public final class Workloads {
 
         @Override
         public void drop(Partition partition) throws Exception {
-            call(() -> workload.drop(partition));
+            call(DropPermit.handOver(() -> workload.drop(partition))::run);
         }
 
         @Override

@@ -15,6 +15,7 @@ import io.muster.agent.ReplicaView;
 import io.muster.agent.ReplicationTracker;
 import io.muster.agent.RetryLater;
 import io.muster.agent.Workload;
+import io.muster.agent.work.TestWorkload;
 import io.muster.client.Answers;
 import io.muster.client.ResourceSpec;
 import io.muster.config.BrokerKeys;
@@ -64,7 +65,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @NullUnmarked
 @Tag("clusters")
 @Timeout(180)
-class ExtremeValuesTest implements Workload {
+class ExtremeValuesTest implements TestWorkload {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final List<String> TEXTS =
             Arrays.asList("orders", null, "", "a\nb", "\ud800", "x".repeat(BrokerLimits.REGISTRATION_BYTES_MAX));

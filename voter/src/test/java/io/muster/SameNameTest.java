@@ -69,8 +69,8 @@ class SameNameTest implements Workload {
     void aDurableBrokerSkipsAForeignServerAndHealthIsCritical() throws Exception {
         Muster staging = unfenced(voter(STAGING));
         unfenced(voter(PRODUCTION));
-        Muster first =
-                unfenced(broker(STAGING).resource("r", ResourceSpec.of(1, 1).durable()));
+        Muster first = unfenced(
+                broker(STAGING).resource("r", ResourceSpec.of(1, 1).durable().withUncleanElection()));
         await().atMost(SOON).until(() -> led.get() == 1);
         first.close();
 

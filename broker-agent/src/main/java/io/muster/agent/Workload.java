@@ -167,6 +167,8 @@ public interface Workload {
      * <p>Also called at startup for a {@linkplain io.muster.DataDirectory#storedExactly stored} partition that was moved or deleted while this broker
      * was down.
      *
+     * <p>Starts only while this broker has a lease, so a broker that is fenced or cut off drops nothing until it is back.
+     *
      * <p>Not called for a durable replica that a restored or recovered quorum does not know of: its data may be the only copy.
      *
      * @throws Exception is logged; the call is not retried

@@ -43,7 +43,7 @@ final class DirectoryFaults {
 
     /**
      * The second process has the same node id and directory id, and a port of its own. The first must go on as if nothing was, unless it
-     * is cut off for so long that the second takes its place, as after a restart. The second then takes over its files of the store.
+     * is cut off for so long that the second takes its place, as after a restart. Both use the same files of the store.
      */
     void copy(NodeProcess node, int holdMs) {
         nemesis.expectAlive(node);

@@ -1,5 +1,6 @@
 package io.muster.it;
 
+import io.muster.DataDirectory;
 import io.muster.Muster;
 import io.muster.agent.Ownership;
 import io.muster.agent.Partition;
@@ -48,9 +49,10 @@ public final class StoreNode {
         Path config = Path.of(args[0]);
         int id = NodeConfigReader.read(config, Map.of()).nodeId();
         CompletableFuture<Muster> joined = new CompletableFuture<>(); // callbacks may start before join returns
-        ReplicatedStore store = new ReplicatedStore(
-                id, files(config.resolveSibling(".")), partition -> describe(joined.join(), partition));
+        StoreFiles files = files(config.resolveSibling("."));
+        ReplicatedStore store = new ReplicatedStore(id, files, partition -> describe(joined.join(), partition));
         Muster muster = forAnyResource(Muster.builder(config))
+                .data(DataDirectory.forced(files.dataDirectory(id)).storedExactly(files.stored(id)))
                 .shutdownHook(closesAtShutdown)
                 .join(new Both(store, witness(id, List.of(args))));
         joined.complete(muster);

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.muster.DataDirectory;
 import io.muster.Muster;
 import io.muster.agent.Ownership;
 import io.muster.agent.Workload;
@@ -14,8 +15,11 @@ import io.muster.error.MusterException;
 import io.muster.logging.RecentLog;
 import io.muster.node.LocalCluster;
 import io.muster.rpc.v1.ResourceInfo;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -33,10 +37,12 @@ class EnsureResourceTest {
     private static Muster voter;
 
     @BeforeAll
-    static void start(@TempDir Path dir) throws InterruptedException {
+    static void start(@TempDir Path dir) throws InterruptedException, IOException {
         cluster = new LocalCluster(dir, 1, 1);
         voter = Muster.builder(cluster.config(1))
                 .meterRegistry(METERS)
+                .data(DataDirectory.forced(Files.createDirectory(dir.resolve("store")))
+                        .storedExactly(List.of()))
                 .handlesAll()
                 .join(new Workload() {
                     @Override

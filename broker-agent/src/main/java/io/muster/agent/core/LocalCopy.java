@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** What this process knows about its data of one durable partition. It outlives a {@link LocalReplica} that is forgotten. Not thread-safe. */
 final class LocalCopy {
     private Presence presence;
+    private Presence beforeDrop = Presence.ABSENT;
     /** Null while the image has no replica here. */
     private @Nullable PartitionState state;
 
@@ -108,8 +109,15 @@ final class LocalCopy {
     }
 
     void dropped() {
+        beforeDrop = presence;
         presence = Presence.ABSENT;
         forgetFiles();
+    }
+
+    /** The {@code drop} has not started, so the application still has what it had. */
+    void dropRefused() {
+        presence = beforeDrop;
+        hasCreatedFiles = isStored();
     }
 
     /** Returns true if the image relies on data that the application has not declared. */

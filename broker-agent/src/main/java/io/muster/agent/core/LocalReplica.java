@@ -4,6 +4,7 @@ import io.muster.agent.Partition;
 import io.muster.agent.core.lease.Standing;
 import io.muster.agent.core.port.Callback;
 import io.muster.agent.core.port.CallbackKind;
+import io.muster.agent.core.port.DropPermit;
 import io.muster.agent.core.port.OwnershipHandle;
 import io.muster.agent.core.port.PreparationHandle;
 import io.muster.metadata.image.PartitionState;
@@ -215,7 +216,7 @@ final class LocalReplica {
     private Optional<CallbackKind> nextCallOfUnprepared(Standing standing, long nowNs) {
         return isAssigned()
                 ? onlyIf(mayPrepare(standing) && attempts.isDue(nowNs), CallbackKind.PREPARE)
-                : onlyIf(phase.hasData() && !target.unconfirmed(), CallbackKind.DROP);
+                : onlyIf(phase.hasData() && mayDrop(standing), CallbackKind.DROP);
     }
 
     private Optional<CallbackKind> nextCallOfStandby(Standing standing, long nowNs) {
@@ -223,7 +224,7 @@ final class LocalReplica {
             return Optional.empty();
         }
         if (!isAssigned()) {
-            return onlyIf(!target.unconfirmed(), CallbackKind.DROP);
+            return onlyIf(mayDrop(standing), CallbackKind.DROP);
         }
         if (validity != ReplicaValidity.CURRENT) {
             return onlyIf(mayPrepare(standing), CallbackKind.PREPARE);
@@ -282,6 +283,11 @@ final class LocalReplica {
                 && (!target.unconfirmed() || onlyOpens)
                 && !hidesLoss
                 && !wouldBeRepeated;
+    }
+
+    /** Without a lease, the image may be outdated and another process may have taken this broker's place. */
+    private boolean mayDrop(Standing standing) {
+        return !target.unconfirmed() && standing.tenure().holds();
     }
 
     private boolean awaitsCorrection() {
@@ -348,7 +354,7 @@ final class LocalReplica {
             case PREPARE -> prepareReturned(Objects.requireNonNull(ended.preparation()), result, failure == null);
             case LEAD -> enter(result == CallResult.SUCCEEDED ? ReplicaPhase.LEADING : ReplicaPhase.STANDBY);
             case RELEASE -> enter(ReplicaPhase.STANDBY);
-            case DROP -> enter(ReplicaPhase.EMPTY);
+            case DROP -> dropReturned(Objects.requireNonNull(ended.permit()));
             case REPLICAS_CHANGED -> {
                 if (Objects.requireNonNull(replication).told(failure)) {
                     Objects.requireNonNull(copy).foundEmpty();
@@ -356,6 +362,13 @@ final class LocalReplica {
             }
             case BEFORE_RELEASE -> Objects.requireNonNull(ownership()).refuseActions();
             case PROPERTIES_CHANGED -> {}
+        }
+    }
+
+    private void dropReturned(DropPermit permit) {
+        enter(permit.isRefused() ? ReplicaPhase.STORED : ReplicaPhase.EMPTY);
+        if (copy != null && permit.isRefused()) {
+            copy.dropRefused();
         }
     }
 
@@ -498,6 +511,11 @@ final class LocalReplica {
     /** The image lets it lead, and {@code lead} has not been called for that. */
     boolean waitsToLead() {
         return target.leads() && phase == ReplicaPhase.STANDBY;
+    }
+
+    /** Its next call is {@code lead} or {@code drop}. */
+    boolean needsLease() {
+        return waitsToLead() || (!isAssigned() && phase.hasData());
     }
 
     /** It was never prepared, and has no durable data to track. */

@@ -64,7 +64,7 @@ final class LocalReplicas {
             steps.stand(
                     now,
                     replicas.values().stream()
-                            .filter(replica -> replica.ownership() != null || replica.waitsToLead())
+                            .filter(replica -> replica.ownership() != null || replica.needsLease())
                             .toList(),
                     nowNs);
         } else {

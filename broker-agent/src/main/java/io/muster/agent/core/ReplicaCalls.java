@@ -1,8 +1,10 @@
 package io.muster.agent.core;
 
+import io.muster.agent.core.lease.Lease;
 import io.muster.agent.core.port.AgentOutputs;
 import io.muster.agent.core.port.Callback;
 import io.muster.agent.core.port.CallbackKind;
+import io.muster.agent.core.port.DropPermit;
 import io.muster.agent.core.port.PreparationHandle;
 import java.time.Duration;
 import java.util.HashMap;
@@ -28,7 +30,7 @@ final class ReplicaCalls {
         this.outputs = outputs;
     }
 
-    void start(LocalReplica replica, CallbackKind kind, long nowNs) {
+    void start(LocalReplica replica, CallbackKind kind, Lease lease, long nowNs) {
         Map<String, String> properties = replica.target().properties();
         boolean releases = kind == CallbackKind.RELEASE || kind == CallbackKind.BEFORE_RELEASE;
         Callback call = new Callback(
@@ -41,7 +43,8 @@ final class ReplicaCalls {
                         ? new PreparationHandle(replica.partition(), properties, reports::addProgress)
                         : null,
                 kind == CallbackKind.REPLICAS_CHANGED ? replicated.viewOf(replica) : null,
-                properties);
+                properties,
+                kind == CallbackKind.DROP ? new DropPermit(lease) : null);
         replica.begin(call);
         running.put(call.id(), replica);
         outputs.run(call);

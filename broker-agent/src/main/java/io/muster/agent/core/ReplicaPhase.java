@@ -33,7 +33,7 @@ enum ReplicaPhase {
             case STARTING -> next == LEADING || next == STANDBY;
             case LEADING -> next == RELEASING;
             case RELEASING -> next == STANDBY;
-            case DROPPING -> next == EMPTY;
+            case DROPPING -> next == EMPTY || next == STORED;
         };
     }
 

@@ -39,11 +39,15 @@ final class ReplicaSteps {
     private static final String OVERWRITES_FORGOTTEN =
             "prepare would overwrite a copy from lost history or another metadata log; stop the broker and move that data away";
 
+    private static final String LACKS_LIST =
+            "the resource is durable, and the application does not list its partitions with DataDirectory.storedExactly";
+
     private final int me;
     private final Map<Partition, LocalReplica> replicas = new LinkedHashMap<>();
     private final Ownerships ownerships;
     private final ReplicatedReplicas replicated;
     private final CopyInventory inventory;
+    private final StoredListCheck storedList;
     private final Reports reports;
     private final ReplicaCalls calls;
     private final CallOutcomes outcomes;
@@ -57,7 +61,7 @@ final class ReplicaSteps {
     /** Replicas whose next step is to be taken by {@link #tick}. */
     private final DueSteps due = new DueSteps();
 
-    /** Replicas that would lead if there were a lease. */
+    /** Replicas that would lead, or be dropped, if there were a lease. */
     private final Set<LocalReplica> awaitingLease = new LinkedHashSet<>();
 
     private Standing standing;
@@ -68,6 +72,7 @@ final class ReplicaSteps {
             Ownerships ownerships,
             ReplicatedReplicas replicated,
             CopyInventory inventory,
+            StoredListCheck storedList,
             Standing standing,
             AgentOutputs outputs,
             AgentListener listener) {
@@ -75,6 +80,7 @@ final class ReplicaSteps {
         this.ownerships = ownerships;
         this.replicated = replicated;
         this.inventory = inventory;
+        this.storedList = storedList;
         this.standing = standing;
         this.deadlines = new CallDeadlines(settings, outputs::isQueued, prepareAdmission::predecessorOf);
         this.waits = ownerships.timeouts().waits();
@@ -194,7 +200,7 @@ final class ReplicaSteps {
                 .forEach(replica -> converge(replica, nowNs));
     }
 
-    /** There is a lease again: starts what was granted meanwhile. */
+    /** There is a lease again: starts what was granted or removed meanwhile. */
     void leaseResumed(long nowNs) {
         List<LocalReplica> waited = List.copyOf(awaitingLease);
         awaitingLease.clear();
@@ -257,6 +263,10 @@ final class ReplicaSteps {
         if (next == CallbackKind.PREPARE && inventory.forgotten().blocks(replica)) {
             retries.replicaFailed(replica, OVERWRITES_FORGOTTEN, nowNs);
             next = null;
+        } else if (next == CallbackKind.PREPARE
+                && storedList.refuses(replica.target().resource())) {
+            retries.replicaFailed(replica, LACKS_LIST, nowNs);
+            next = null;
         } else if (next == CallbackKind.PREPARE && calls.skipPrepare(replica)) {
             retries.succeeded(replica);
             next = admittedCall(replica, nowNs);
@@ -264,7 +274,7 @@ final class ReplicaSteps {
         if (next != null) {
             call(replica, next, nowNs);
         }
-        if (replica.waitsToLead() && !standing.tenure().holds()) {
+        if (replica.needsLease() && !standing.tenure().holds()) {
             awaitingLease.add(replica);
         } else {
             awaitingLease.remove(replica);
@@ -323,7 +333,7 @@ final class ReplicaSteps {
         } else if (kind == CallbackKind.RELEASE) {
             outcomes.reportIfGivenUp(replica, nowNs);
         }
-        calls.start(replica, kind, nowNs);
+        calls.start(replica, kind, standing.tenure().lease(), nowNs);
     }
 
     // ---- questions

@@ -137,7 +137,7 @@ public final class Application {
                 }
             }
             case RELEASE -> workload.release(ownership(callback), callback.timeLeft());
-            case DROP -> workload.drop(callback.partition());
+            case DROP -> Objects.requireNonNull(callback.permit()).run(() -> workload.drop(callback.partition()));
             case REPLICAS_CHANGED -> Objects.requireNonNull(callback.view()).tell(workload);
         }
         return CompletableFuture.completedFuture(null);

@@ -11,8 +11,10 @@ import io.muster.agent.Preparation;
 import io.muster.agent.ReplicaView;
 import io.muster.agent.ResourceDetails;
 import io.muster.agent.Workload;
+import io.muster.agent.core.lease.TestLeases;
 import io.muster.agent.core.port.Callback;
 import io.muster.agent.core.port.CallbackKind;
+import io.muster.agent.core.port.DropPermit;
 import io.muster.agent.core.port.PreparationHandle;
 import io.muster.agent.core.readyset.ViewDelivery;
 import java.io.IOException;
@@ -196,7 +198,15 @@ class CallbackRunnerTest {
                         new ReplicaView(partition, new Follower(1, 1, 1, 1), null, List.of(), 1), false, false)
                 : null;
         Callback callback = new Callback(
-                nextId++, kind, partition, new Named(partition), Duration.ofSeconds(5), preparation, view, Map.of());
+                nextId++,
+                kind,
+                partition,
+                new Named(partition),
+                Duration.ofSeconds(5),
+                preparation,
+                view,
+                Map.of(),
+                new DropPermit(TestLeases.lease(() -> 0, Long.MAX_VALUE)));
         runner.run(callback);
         return callback;
     }

@@ -7,10 +7,12 @@ import io.muster.log.v1.ResourceCopies;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.image.broker.StoredLists;
 import io.muster.metadata.image.resource.Resource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.PrimitiveIterator;
 import java.util.Set;
 import java.util.TreeSet;
@@ -53,9 +55,47 @@ public final class DataProblems {
                         + (log.isEmpty() ? "" : " " + Sentences.begin(Blocker.emptyLogRemedies(log)) + ".");
     }
 
-    /** Empty unless a durable partition is led by a broker that cannot run it, and has no ready replica that can. */
+    /** Empty unless a durable resource is not served because of what the brokers run. */
     public static String leadersWithoutApplication(MetadataImage image) {
         Handlers handlers = new Handlers(image);
+        return withoutList(image, handlers).orElseGet(() -> withoutApplication(image, handlers));
+    }
+
+    /** A resource that running brokers would handle if they listed their partitions: one of them leads it, or no other broker can. */
+    private static Optional<String> withoutList(MetadataImage image, Handlers handlers) {
+        List<Broker> running = image.brokerStream().filter(Broker::isUnfenced).toList();
+        List<Broker> unlisting =
+                running.stream().filter(StoredLists::isMissingOn).toList();
+        if (unlisting.isEmpty()) {
+            return Optional.empty();
+        }
+        for (Resource resource : image.resources()) {
+            if (!StoredLists.isRequiredBy(resource) || resource.isPaused()) {
+                continue;
+            }
+            List<Broker> lacking = unlisting.stream()
+                    .filter(broker -> Handlers.lacksOnlyList(broker, resource))
+                    .toList();
+            if (!lacking.isEmpty()
+                    && (running.stream().noneMatch(broker -> handlers.handles(broker, resource))
+                            || lacking.stream()
+                                    .anyMatch(broker -> image.resourcesOn(broker.id()).stream()
+                                                    .anyMatch(held -> held.id() == resource.id())
+                                            && leadsWithoutSuccessor(image, handlers, broker, resource)))) {
+                return Optional.of("The durable resource " + resource.name()
+                        + " needs brokers that list their stored partitions, and the application on "
+                        + Sentences.first(
+                                NAMED,
+                                "broker",
+                                lacking.stream().map(Broker::id).toList())
+                        + " does not. " + StoredLists.remedy(resource.name()));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** A partition that is led by a broker that cannot run it, and has no ready replica that can. */
+    private static String withoutApplication(MetadataImage image, Handlers handlers) {
         Set<String> names = new TreeSet<>();
         Set<Integer> brokers = new TreeSet<>();
         for (Broker broker : image.brokers()) {

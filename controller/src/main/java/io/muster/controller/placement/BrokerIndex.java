@@ -255,9 +255,10 @@ public final class BrokerIndex {
         return handles(indexOf(id), resource);
     }
 
-    /** True if the broker could {@link #mayHost} the resource if it handled it. */
+    /** True if the broker could {@link #mayHost} the resource if it handled it. One that lacks only the list would fail at its next start. */
     public boolean mayHostIfHandled(int index, Resource resource) {
-        return answers.allow(Question.RECEIVE, index, resource.requiredTags(), false, isFull(index), true)
+        return !Handlers.lacksOnlyList(brokers[index], resource)
+                && answers.allow(Question.RECEIVE, index, resource.requiredTags(), false, isFull(index), true)
                 && answers.allow(Question.LEAD, index, resource.requiredTags(), false, isFull(index), true);
     }
 
@@ -349,8 +350,15 @@ public final class BrokerIndex {
 
     /** Why the rules say no, one clause; empty if they do not. */
     public String objection(Question question, int index, Resource resource) {
-        return rules.objection(
-                question, standing(index, resource.requiredTags(), false, isFull(index), handles(index, resource)));
+        boolean lacksList = Handlers.lacksOnlyList(brokers[index], resource);
+        String objection = rules.objection(
+                question,
+                standing(index, resource.requiredTags(), false, isFull(index), lacksList || handles(index, resource)));
+        return lacksList && objection.isEmpty()
+                ? "broker " + id(index)
+                        + " does not list its partitions with DataDirectory.storedExactly, which a durable"
+                        + " resource needs unless it allows unclean elections"
+                : objection;
     }
 
     int rack(int index) {

@@ -4,6 +4,7 @@ import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.broker.CodeTags;
 import io.muster.metadata.image.broker.HandledResources;
+import io.muster.metadata.image.broker.StoredLists;
 import io.muster.metadata.image.resource.Resource;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,13 +13,16 @@ import java.util.List;
 public final class Handlers {
     private final List<Broker> naming = new ArrayList<>();
     private final boolean excludesIdle;
+    private final boolean isAnyListMissing;
 
     public Handlers(MetadataImage image) {
         boolean hasApplication = false;
         boolean hasIdle = false;
+        boolean lacksList = false;
         for (Broker broker : image.brokers()) {
             hasApplication |= broker.hasApplication();
             hasIdle |= isIdle(broker);
+            lacksList |= StoredLists.isMissingOn(broker);
             if (!broker.workload().names().isEmpty()) {
                 naming.add(broker);
             }
@@ -26,6 +30,7 @@ public final class Handlers {
         // An application that is down counts too: an idle broker would hide the outage, and replace the real copies
         // with empty ones.
         this.excludesIdle = hasApplication && hasIdle;
+        this.isAnyListMissing = lacksList;
     }
 
     private static boolean isIdle(Broker broker) {
@@ -33,9 +38,22 @@ public final class Handlers {
     }
 
     public boolean handles(Broker broker, Resource resource) {
-        return hasCode(broker, resource)
-                && (!isRestricted(broker)
-                        || !(isIdle(broker) || broker.workload().excludes(resource.name())));
+        return isIdle(broker)
+                ? !excludesIdle && hasCode(broker, resource)
+                : hasWorkload(broker, resource) && !lacksList(broker, resource);
+    }
+
+    /** True if the broker's application would handle the resource if it listed its stored partitions. */
+    public static boolean lacksOnlyList(Broker broker, Resource resource) {
+        return lacksList(broker, resource) && hasWorkload(broker, resource);
+    }
+
+    private static boolean lacksList(Broker broker, Resource resource) {
+        return StoredLists.isRequiredBy(resource) && StoredLists.isMissingOn(broker);
+    }
+
+    private static boolean hasWorkload(Broker broker, Resource resource) {
+        return hasCode(broker, resource) && !broker.workload().excludes(resource.name());
     }
 
     private static boolean hasCode(Broker broker, Resource resource) {
@@ -47,20 +65,27 @@ public final class Handlers {
         Broker broker = image.broker(id).orElseThrow();
         return isIdle(broker)
                 ? new Handlers(image).handles(broker, resource)
-                : hasCode(broker, resource) && !broker.workload().excludes(resource.name());
+                : hasWorkload(broker, resource) && !lacksList(broker, resource);
     }
 
     /** False if the broker handles every resource whose {@link CodeTags} it has. */
     public boolean isRestricted(Broker broker) {
         return isAnyRestricted()
-                && (isIdle(broker) ? excludesIdle : !broker.workload().names().isEmpty());
+                && (isIdle(broker)
+                        ? excludesIdle
+                        : !broker.workload().names().isEmpty() || StoredLists.isMissingOn(broker));
     }
 
     public boolean isAnyRestricted() {
-        return excludesIdle || !naming.isEmpty();
+        return excludesIdle || !naming.isEmpty() || isAnyListMissing;
     }
 
-    /** The ids of the brokers that name this resource. Resources with the same result have the same handlers. */
+    /** True if the resource needs a list of stored partitions that some broker lacks. */
+    boolean isLimitedByLists(Resource resource) {
+        return isAnyListMissing && StoredLists.isRequiredBy(resource);
+    }
+
+    /** The ids of the brokers that name this resource. Resources with the same result here and from {@link #isLimitedByLists} have the same handlers. */
     List<Integer> naming(Resource resource) {
         return naming.isEmpty()
                 ? List.of()

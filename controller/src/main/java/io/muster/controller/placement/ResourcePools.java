@@ -32,6 +32,7 @@ final class ResourcePools {
             int weight,
             Map<String, String> requiredTags,
             List<Integer> namedBy,
+            boolean isLimitedByLists,
             long replacementDelayMs) {
         static Rules of(Resource resource, Handlers handlers) {
             FailurePolicy failures = resource.policy().failures();
@@ -40,6 +41,7 @@ final class ResourcePools {
                     resource.policy().weight(),
                     resource.requiredTags(),
                     handlers.naming(resource),
+                    handlers.isLimitedByLists(resource),
                     failures.hasReplacementDelayMs() ? failures.getReplacementDelayMs() : -1);
         }
     }

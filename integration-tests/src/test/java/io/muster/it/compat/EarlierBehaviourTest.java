@@ -121,7 +121,7 @@ class EarlierBehaviourTest {
 
     private static void aDrainBeginsALongCopyOnce(ProgramCluster cluster) throws Exception {
         cluster.start(2, QUICK);
-        create(cluster, 4, "1 --state durable");
+        create(cluster, 4, "1 --state durable --unclean-election on");
         cluster.ask("balance pause");
         for (int id = 3; id <= 6; id++) {
             cluster.start(id, (ToLongBiFunction<String, Integer>)

@@ -16,15 +16,11 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 
 /** The {@link ReplicatedStore}, which copies a partition in {@code prepare}. */
 final class DurableStore extends Application {
     private final StoreFiles files;
-    /** The store names its files without the resource id. */
-    private final Set<Partition> known = ConcurrentHashMap.newKeySet();
 
     DurableStore(Path dir) throws IOException {
         super(ReplicatedStore.PREFIX + "store", ResourceSpec.of(4, 2).durable());
@@ -45,7 +41,6 @@ final class DurableStore extends Application {
         return new Workload() {
             @Override
             public void prepare(Partition partition) throws Exception {
-                known.add(partition);
                 store.prepare(partition);
             }
 
@@ -69,11 +64,7 @@ final class DurableStore extends Application {
 
     @Override
     List<Partition> stored(int node) {
-        Map<String, Map<Integer, BitSet>> copies = files.copies();
-        return known.stream()
-                .filter(partition ->
-                        copies.getOrDefault(partition.toString(), Map.of()).containsKey(node))
-                .toList();
+        return files.stored(node);
     }
 
     private List<DataEvent> acknowledged() {

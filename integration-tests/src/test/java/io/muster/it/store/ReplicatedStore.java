@@ -30,7 +30,6 @@ public final class ReplicatedStore implements Workload {
     private static final Duration COPY_TIME = Duration.ofMillis(100);
     private static final Duration SLOW_COPY_TIME = Duration.ofSeconds(2);
 
-    private final long startedNanos = System.nanoTime();
     private final int me;
     private final StoreFiles files;
     private final Function<Partition, Optional<PartitionInfo>> controller;
@@ -56,7 +55,7 @@ public final class ReplicatedStore implements Workload {
             throw new IOException("injected fault: the disk is not mounted");
         }
         PartitionInfo info = controller.apply(partition).orElseThrow(() -> new RetryLater(RETRY, "no controller"));
-        if (!files.locked(() -> files.claim(me, startedNanos) && catchUp(partition.toString(), info))) {
+        if (!files.locked(() -> catchUp(files.register(partition), info))) {
             throw new RetryLater(RETRY, "no leader to copy from");
         }
         // The delay follows the copy, so that the leader may change before Muster learns that this replica is ready.
@@ -141,12 +140,10 @@ public final class ReplicatedStore implements Workload {
         led.remove(ownership);
     }
 
-    /** A process that a clone has replaced would delete its own files, not those of the clone. */
     @Override
     public void drop(Partition partition) {
         if (hasData(partition)) {
-            files.locked(() ->
-                    files.claim(me, startedNanos) && files.delete(DataEvent.Kind.DROPPED, partition.toString(), me));
+            files.locked(() -> files.delete(DataEvent.Kind.DROPPED, partition.toString(), me));
         }
     }
 }

@@ -68,15 +68,11 @@ class ReplicatedStoreTest {
     }
 
     @Test
-    void aLateDropOfAReplacedProcessLeavesTheCopyOfItsClone() throws Exception {
-        ReplicatedStore clone = new ReplicatedStore(2, files, unused -> Optional.of(info.build()));
-        clone.prepare(partition);
+    void aCopyIsListedUntilItIsDropped() {
+        assertThat(files.stored(2)).containsExactly(partition);
 
         broker(2).drop(partition);
-        assertThat(files.copies().get(partition.toString())).containsKey(2);
-
-        clone.drop(partition);
-        assertThat(files.copies().get(partition.toString())).doesNotContainKey(2);
+        assertThat(files.stored(2)).isEmpty();
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.muster.it.store;
 
+import io.muster.agent.Partition;
 import io.muster.testkit.history.DataEvent;
 import io.muster.testkit.history.DataEvent.Kind;
 import java.io.IOException;
@@ -10,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
@@ -60,11 +62,38 @@ public final class StoreFiles {
         });
     }
 
-    /** Destroys all copies of a broker that is down. */
+    /** The partitions of which the broker has a copy. */
+    public List<Partition> stored(int broker) {
+        return locked(() -> {
+            List<Partition> stored = new ArrayList<>();
+            for (String partition : partitions()) {
+                if (exists(partition, broker)) {
+                    String[] parts = partition.split("/", 2);
+                    long id = Long.parseLong(Files.readString(idFile(parts[0])));
+                    stored.add(new Partition(parts[0], id, Integer.parseInt(parts[1])));
+                }
+            }
+            return stored;
+        });
+    }
+
+    /** The directory for Muster's own files about the broker's copies. It is created if necessary. */
+    public Path dataDirectory(int broker) {
+        return locked(() -> Files.createDirectories(dataPath(broker)));
+    }
+
+    private Path dataPath(int broker) {
+        return root.resolveSibling(root.getFileName() + "-data-" + broker);
+    }
+
+    /** Destroys all copies of a broker that is down, and empties its data directory. */
     public void loseDisk(int broker) {
         locked(() -> {
             for (String partition : partitions()) {
                 delete(Kind.DISK_LOST, partition, broker);
+            }
+            for (Path file : list(Files.createDirectories(dataPath(broker)))) {
+                Files.delete(file);
             }
             return true;
         });
@@ -101,14 +130,14 @@ public final class StoreFiles {
         }
     }
 
-    /** Gives the broker's copies to the process that started then. Returns false if a later process has them. */
-    boolean claim(int broker, long startedNanos) throws IOException {
-        Path file = root.resolve("process-" + broker);
-        long holder = Files.exists(file) ? Long.parseLong(Files.readString(file)) : Long.MIN_VALUE;
-        if (holder < startedNanos) {
-            replace(file, Long.toString(startedNanos));
-        }
-        return holder <= startedNanos;
+    /** Records the id of the partition's resource, which the names of the files lack. Returns the partition's name. */
+    String register(Partition partition) throws IOException {
+        replace(idFile(partition.resource()), Long.toString(partition.resourceId()));
+        return partition.toString();
+    }
+
+    private Path idFile(String resource) {
+        return root.resolve("id-" + resource);
     }
 
     boolean exists(String partition, int broker) {

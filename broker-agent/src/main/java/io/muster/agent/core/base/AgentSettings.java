@@ -117,6 +117,11 @@ public record AgentSettings(
         return HostPort.format(host, port);
     }
 
+    /** True if an application runs here that may hold no replica which needs a list of the stored partitions. */
+    public boolean lacksStoredList() {
+        return data.listing() == LocalData.Listing.MISSING && !workload.equals(HandledResources.NONE);
+    }
+
     /** The only metadata log that this broker may join; empty for any. */
     public OptionalLong requiredLogId() {
         return data.logId().isPresent() ? data.logId() : logMemory.requiredLogId();

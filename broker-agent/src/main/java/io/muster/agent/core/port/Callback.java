@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param preparation set for PREPARE
  * @param view set for REPLICAS_CHANGED
  * @param properties for PROPERTIES_CHANGED: those of the resource
+ * @param permit set for DROP
  */
 public record Callback(
         long id,
@@ -27,8 +28,9 @@ public record Callback(
         Duration timeLeft,
         @Nullable PreparationHandle preparation,
         @Nullable ViewDelivery view,
-        Map<String, String> properties) {
-    /** A call without a view or properties. */
+        Map<String, String> properties,
+        @Nullable DropPermit permit) {
+    /** A call without a view, properties or a permit. */
     public Callback(
             long id,
             CallbackKind kind,
@@ -36,7 +38,7 @@ public record Callback(
             @Nullable Ownership ownership,
             Duration timeLeft,
             @Nullable PreparationHandle preparation) {
-        this(id, kind, partition, ownership, timeLeft, preparation, null, Map.of());
+        this(id, kind, partition, ownership, timeLeft, preparation, null, Map.of(), null);
     }
 
     /** This call as it is made after it has waited for a thread for so long. */
@@ -52,6 +54,7 @@ public record Callback(
                         left.isNegative() ? Duration.ZERO : left,
                         preparation,
                         view,
-                        properties);
+                        properties,
+                        permit);
     }
 }

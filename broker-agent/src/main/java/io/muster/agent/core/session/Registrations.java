@@ -3,6 +3,7 @@ package io.muster.agent.core.session;
 import io.muster.agent.core.base.AgentSettings;
 import io.muster.metadata.image.broker.BrokerLimits;
 import io.muster.metadata.image.broker.CodeTags;
+import io.muster.metadata.image.broker.StoredLists;
 import io.muster.rpc.v1.Registration;
 import io.muster.text.OneLine;
 import java.util.Map;
@@ -53,7 +54,7 @@ public final class Registrations {
                 .setPort(settings.port())
                 .setRack(settings.rack())
                 .setApplicationVersion(settings.applicationVersion())
-                .putAllTags(settings.tags())
+                .putAllTags(settings.lacksStoredList() ? StoredLists.markMissing(settings.tags()) : settings.tags())
                 .setCapacity(settings.capacity())
                 .setReplicaLimit(settings.replicaLimit())
                 .setMinFormatLevel(settings.minFormatLevel())

@@ -7,6 +7,7 @@ import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.handover.ResumeChoices;
 import io.muster.controller.decide.request.AdminCommand;
 import io.muster.controller.placement.BrokerIndex;
+import io.muster.controller.placement.Handlers;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.PinRecord;
@@ -15,7 +16,9 @@ import io.muster.log.v1.Record;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.MetadataSize;
 import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.broker.CodeTags;
+import io.muster.metadata.image.broker.StoredLists;
 import io.muster.metadata.image.resource.Affinity;
 import io.muster.metadata.image.resource.Resource;
 import io.muster.metadata.image.resource.ResourcePolicy;
@@ -37,6 +40,8 @@ import java.util.stream.Collectors;
  * @param request what is wanted
  */
 public record SetPolicy(AlterResourceRequest request) implements AdminCommand<CreateResourceReply> {
+    private static final int NAMED = 5;
+
     /** True if the request names nothing that belongs to the policy. */
     boolean isEmpty() {
         return !request.hasPaused() && !request.getAcceptLoss() && !changesMoreThanPause();
@@ -198,6 +203,9 @@ public record SetPolicy(AlterResourceRequest request) implements AdminCommand<Cr
         ResourceChecks.checkTags(old.name(), altered.requiredTags());
         ResourceChecks.checkProperties(old.name(), altered.policy().properties(), image.formatLevel());
         AffinityChecks.problem(image, altered).ifPresent(refusal()::throwConflict);
+        if (!StoredLists.isRequiredBy(old)) {
+            checkLists(altered, image);
+        }
         boolean isColocatedNow =
                 altered.affinity().isColocated() && !old.affinity().isColocated();
         if (replicas != old.replicationFactor() || isColocatedNow) {
@@ -221,6 +229,21 @@ public record SetPolicy(AlterResourceRequest request) implements AdminCommand<Cr
         long more = (long) (replicas - old.replicationFactor()) * old.partitions();
         if (more > 0) {
             ClusterRoom.problem(altered, 0, more, image).ifPresent(refusal()::throwConflict);
+        }
+    }
+
+    /** A broker without a list of its stored partitions could neither keep its replicas up to date nor start again. */
+    private void checkLists(Resource altered, MetadataImage image) {
+        List<Integer> holders = image.brokerStream()
+                .filter(broker -> Handlers.lacksOnlyList(broker, altered)
+                        && image.resourcesOn(broker.id()).stream().anyMatch(held -> held.id() == altered.id()))
+                .map(Broker::id)
+                .toList();
+        if (!holders.isEmpty()) {
+            throw refusal()
+                    .conflict("without unclean elections it needs DataDirectory.storedExactly, which is missing on "
+                            + Sentences.first(NAMED, "broker", holders)
+                            + "; deploy that first, or move the replicas away");
         }
     }
 

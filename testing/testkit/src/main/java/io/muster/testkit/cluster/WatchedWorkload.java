@@ -8,6 +8,7 @@ import io.muster.agent.ReplicaView;
 import io.muster.agent.Workload;
 import io.muster.agent.work.Forwarding;
 import io.muster.agent.work.Restricted;
+import io.muster.agent.work.TestWorkload;
 import io.muster.metadata.image.broker.HandledResources;
 import java.time.Duration;
 import java.util.Comparator;
@@ -18,7 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** Passes every call on to the workload of the test, and knows what that leads. Thread-safe. */
-final class WatchedWorkload implements Forwarding {
+final class WatchedWorkload implements Forwarding, TestWorkload {
     private final Workload workload;
     private final Map<Partition, Ownership> led = new ConcurrentHashMap<>();
 

@@ -3,7 +3,7 @@ package io.muster.testkit.witness;
 import io.muster.agent.NotOwnerException;
 import io.muster.agent.Ownership;
 import io.muster.agent.Partition;
-import io.muster.agent.Workload;
+import io.muster.agent.work.TestWorkload;
 import io.muster.task.Threads;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * pause between rounds grows with the number of owned partitions. On release it calls the guard once more, because a
  * guard that still allows an action then is a fault that the sink must see.
  */
-public final class WitnessWorkload implements Workload, AutoCloseable {
+public final class WitnessWorkload implements TestWorkload, AutoCloseable {
     /** The usual pause between two beats of a partition. */
     public static final Duration INTERVAL = Duration.ofMillis(100);
 

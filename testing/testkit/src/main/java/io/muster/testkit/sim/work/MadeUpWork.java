@@ -139,6 +139,11 @@ final class MadeUpWork extends BrokerWork {
             if (mark != null) {
                 host.leadsUnderWay().remove(mark);
             }
+            if (callback.kind() == CallbackKind.DROP
+                    && !Objects.requireNonNull(callback.permit()).start()) {
+                host.returned(callback, null);
+                return;
+            }
             if (logs.isReplicated(callback.partition())
                     && (failure == null || callback.kind() == CallbackKind.RELEASE)) {
                 callLog(callback);

@@ -64,7 +64,11 @@ final class RealWork extends BrokerWork {
                 }
             }
             case BEFORE_RELEASE, RELEASE, REPLICAS_CHANGED, PROPERTIES_CHANGED -> {}
-            case DROP -> copies.drop(callback.partition());
+            case DROP -> {
+                if (!Objects.requireNonNull(callback.permit()).isRefused()) {
+                    copies.drop(callback.partition());
+                }
+            }
         }
     }
 
