@@ -42,7 +42,8 @@ import org.springframework.util.ClassUtils;
  * <p>A {@link MusterCustomizer} bean declares resources. A sole {@code Workload} bean gets those, whatever its name, unless a customizer calls
  * {@link Muster.Builder#handles} or {@link Muster.Builder#handlesAll}.
  *
- * <p>A {@link DataDirectory} bean names the data of durable and replicated resources.
+ * <p>A {@link DataDirectory} bean names the data of durable and replicated resources, which need its
+ * {@linkplain DataDirectory#storedExactly list of stored partitions}.
  *
  * <p>Properties: see {@link MemberProperties}. For tests, {@code muster.dev=true} starts a temporary cluster, and
  * {@code muster.enabled=false} turns everything off.

@@ -96,7 +96,8 @@ final class RestartElection {
             return Winners.NONE; // a complete list shows that the files are missing, and not just unlisted
         }
         if (!all.stream().allMatch(copy -> copy.end().hasPosition())) {
-            // It was never written, or the lists are partial. In the second case only the last complete replicas have
+            // It was never written, or brokers of 0.5.0 have partial lists. In the second case only the last complete
+            // replicas have
             // every write.
             return last.intact().isEmpty() ? new Winners(last.unflushed(), false) : new Winners(last.intact(), true);
         }
