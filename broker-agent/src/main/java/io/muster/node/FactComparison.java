@@ -12,6 +12,7 @@ import io.muster.config.Voter;
 import io.muster.log.v1.SettingRecord;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.record.PeerVersion;
 import io.muster.metadata.storage.ClusterId;
 import io.muster.metadata.storage.StorageIdentity;
 import io.muster.net.HostPort;
@@ -71,7 +72,7 @@ record FactComparison(NodeConfig config, StorageIdentity identity, String incarn
         return !Collections.disjoint(key.roles(), config.roles());
     }
 
-    /** Brokers of earlier releases compare every name that they know, so a key that only voters use gets a prefix. */
+    /** A key that only voters use has a prefix, which voters of 0.5.0 expect. */
     private static String sharedName(ConfigKey<?> key) {
         return key.roles().contains(Role.BROKER) ? key.name() : Role.CONTROLLER.word() + "/" + key.name();
     }
@@ -198,6 +199,11 @@ record FactComparison(NodeConfig config, StorageIdentity identity, String incarn
             found.add(who + ", which is not a voter; correct controller.quorum.bootstrap.servers.");
             return;
         }
+        PeerVersion version = PeerVersion.of(node);
+        if (!version.isSupported()) {
+            found.add(version.refusal("Voter " + node.getNodeId()));
+            return;
+        }
         List<String> own = config.isController() ? voters(config.voters()) : List.of();
         if (!own.isEmpty() && node.getQuorumVotersCount() > 0 && !own.equals(node.getQuorumVotersList())) {
             found.add("controller.quorum.voters is " + String.join(",", own) + " here and "
@@ -234,9 +240,7 @@ record FactComparison(NodeConfig config, StorageIdentity identity, String incarn
 
     private void compareSetting(ConfigKey<?> key, DescribeNodeReply voter, List<String> found) {
         String here = String.valueOf(config.get(key));
-        // Voters of earlier releases use no prefix.
-        String there =
-                voter.getSharedSettingsOrDefault(sharedName(key), voter.getSharedSettingsOrDefault(key.name(), here));
+        String there = voter.getSharedSettingsOrDefault(sharedName(key), here);
         if (!there.equals(here)) {
             found.add(key.name() + " is " + here + " here and " + there + " at node " + voter.getNodeId()
                     + ". The controller's value applies, and any voter may become the controller: set it"

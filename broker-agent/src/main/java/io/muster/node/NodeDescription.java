@@ -5,6 +5,7 @@ import io.muster.config.Role;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.record.LogCodec;
+import io.muster.metadata.record.PeerVersion;
 import io.muster.metadata.storage.StorageDirectory;
 import io.muster.metadata.storage.StorageIdentity;
 import io.muster.node.config.NodeConfig;
@@ -46,7 +47,8 @@ final class NodeDescription {
                 .setDirectoryId(identity.directoryId())
                 .setIncarnation(incarnation)
                 .setVersion(NodeVersion.CURRENT)
-                .setMinFormatLevel(LogCodec.FIRST_LEVEL)
+                .setProtocol(PeerVersion.PROTOCOL)
+                .setMinFormatLevel(LogCodec.OLDEST_RUNNING_LEVEL)
                 .setMaxFormatLevel(LogCodec.NEWEST_LEVEL)
                 .setAdvertisedListener(config.advertisedListener().toString())
                 .addAllQuorumVoters(FactComparison.voters(config.voters()))

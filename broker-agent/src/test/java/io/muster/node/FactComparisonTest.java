@@ -6,6 +6,7 @@ import io.muster.log.v1.Batch;
 import io.muster.log.v1.Record;
 import io.muster.log.v1.SettingRecord;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.record.PeerVersion;
 import io.muster.metadata.storage.StorageIdentity;
 import io.muster.net.HostPort;
 import io.muster.node.config.NodeConfig;
@@ -45,6 +46,7 @@ class FactComparisonTest {
             answers.put(
                     HostPort.parse("h" + id + ":9090"),
                     DescribeNodeReply.newBuilder()
+                            .setProtocol(PeerVersion.PROTOCOL)
                             .setClusterId("c-1")
                             .setNodeId(id)
                             .setIncarnation("i" + id)
@@ -249,7 +251,13 @@ class FactComparisonTest {
     }
 
     @Test
-    void votersCompareTheirKeysWithEveryReleaseAndHideThemFromEarlierBrokers() throws IOException {
+    void aVoterOfAReleaseBefore050IsNamed() {
+        node(2).clearProtocol().setVersion("0.4.0");
+        assertTold("Voter 2 runs a release before 0.5.0 (0.4.0)", "stop all nodes");
+    }
+
+    @Test
+    void onlyVotersCompareTheirKeys() throws IOException {
         NodeConfig voter = config("node.id=2\nprocess.roles=controller\nquorum.election.timeout.ms=1500\n"
                 + "controller.quorum.voters=" + String.join(",", VOTERS));
         Map<String, String> shared = FactComparison.sharedSettings(voter, MetadataImage.EMPTY);
@@ -259,7 +267,5 @@ class FactComparisonTest {
 
         node(2).putAllSharedSettings(shared);
         assertTold("quorum.election.timeout.ms is 500 here and 1500 at node 2", "on every voter");
-        node(2).clearSharedSettings().putSharedSettings("quorum.election.timeout.ms", "900");
-        assertTold("quorum.election.timeout.ms is 500 here and 900 at node 2");
     }
 }

@@ -25,6 +25,7 @@ import io.muster.metadata.log.LogListener;
 import io.muster.metadata.log.memory.InMemoryMetadataLog;
 import io.muster.metadata.log.memory.InMemoryQuorum;
 import io.muster.metadata.record.LogCodec;
+import io.muster.metadata.record.PeerVersion;
 import io.muster.rpc.v1.ConnectionPath;
 import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.LeasePromise;
@@ -197,6 +198,7 @@ public final class Rig implements AutoCloseable {
                 .setHost("host" + id)
                 .setPort(9000 + id)
                 .setCapacity(100)
+                .setProtocol(PeerVersion.PROTOCOL)
                 .setMinFormatLevel(LogCodec.FIRST_LEVEL)
                 .setMaxFormatLevel(LogCodec.NEWEST_LEVEL)
                 .build();

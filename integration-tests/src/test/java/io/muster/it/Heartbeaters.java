@@ -7,6 +7,7 @@ import io.grpc.Metadata;
 import io.grpc.stub.StreamObserver;
 import io.muster.client.transport.Channels;
 import io.muster.metadata.record.LogCodec;
+import io.muster.metadata.record.PeerVersion;
 import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.LeasePromise;
 import io.muster.rpc.v1.LeaseRequest;
@@ -64,6 +65,7 @@ final class Heartbeaters implements AutoCloseable {
                     .setPort(port)
                     .setRack("zone-" + id % 3)
                     .setCapacity(100)
+                    .setProtocol(PeerVersion.PROTOCOL)
                     .setMinFormatLevel(LogCodec.FIRST_LEVEL)
                     .setMaxFormatLevel(LogCodec.NEWEST_LEVEL)
                     .build();

@@ -12,6 +12,7 @@ import io.muster.client.transport.Channels;
 import io.muster.it.compat.Cli;
 import io.muster.it.compat.Nodes;
 import io.muster.it.jvm.JvmNode;
+import io.muster.metadata.record.PeerVersion;
 import io.muster.metadata.storage.StorageDirectory;
 import io.muster.net.HostPort;
 import io.muster.rpc.v1.DescribeNodeReply;
@@ -180,6 +181,7 @@ class OldGenerationTest {
                 .setClusterId(Nodes.CLUSTER_ID)
                 .setGeneration(9)
                 .setBroker(Registration.newBuilder()
+                        .setProtocol(PeerVersion.PROTOCOL)
                         .setBrokerId(2)
                         .setDirectoryId(
                                 StorageDirectory.read(cluster.node(2).dir()).directoryId())

@@ -10,6 +10,7 @@ import io.muster.node.config.NodeConfig;
 import io.muster.rpc.v1.ChangeOptions;
 import io.muster.rpc.v1.ChangeReply;
 import io.muster.rpc.v1.ChangeVotersRequest;
+import io.muster.rpc.v1.DescribeQuorumReply;
 import io.muster.rpc.v1.DescribeQuorumRequest;
 import io.muster.rpc.v1.Voter;
 import java.time.Duration;
@@ -47,7 +48,7 @@ final class AutoJoin implements AutoCloseable {
     void ask(boolean isReplacing) {
         try {
             if (isReplacing || config.get(QuorumKeys.AUTO_JOIN)) {
-                // Controllers before 0.3.0 would evict a running voter for a copy of its config.
+                // It would evict a running voter for a copy of its config.
                 if (!ownSeatResponds()) {
                     join(ChangeVotersRequest.newBuilder()
                             .setOnlyToReplaceItself(isReplacing)
@@ -114,10 +115,23 @@ final class AutoJoin implements AutoCloseable {
                 .findFirst();
     }
 
+    /** The format level that the controller reports; 0 if it cannot be asked. */
+    int formatLevel() {
+        try {
+            return quorum().getFormatLevel();
+        } catch (MusterException e) {
+            LOG.debug("Could not ask the controller for the format level", e);
+            return 0;
+        }
+    }
+
     private List<Voter> voters() {
+        return quorum().getCurrentVotersList();
+    }
+
+    private DescribeQuorumReply quorum() {
         return new ControllerCall(cluster, ASK)
-                .ask(admin -> admin.describeQuorum(DescribeQuorumRequest.getDefaultInstance()))
-                .getCurrentVotersList();
+                .ask(admin -> admin.describeQuorum(DescribeQuorumRequest.getDefaultInstance()));
     }
 
     private static boolean isSilent(Voter voter) {

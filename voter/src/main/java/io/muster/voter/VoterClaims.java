@@ -1,6 +1,7 @@
 package io.muster.voter;
 
 import io.muster.metadata.log.VoterSeat;
+import io.muster.metadata.record.PeerVersion;
 import io.muster.quorum.NewestVoters;
 import io.muster.quorum.VoterPosition;
 import io.muster.quorum.admission.PeerLog;
@@ -55,10 +56,11 @@ final class VoterClaims {
 
     private static boolean isSet(Flag flag, DescribeNodeReplyOrBuilder reply) {
         return switch (flag) {
-            case OLDER_RELEASE -> !reply.hasStoredLogId();
+            case UNSUPPORTED_RELEASE -> !PeerVersion.of(reply).isSupported();
+            case PREVIOUS_RELEASE -> PeerVersion.of(reply).isPrevious();
             case NOTES_VOTERS -> reply.getNotesVoters();
             case DIRECTORY_ADMITTED -> reply.getKnownDirectoriesCount() > 0 || reply.getAdmitted();
-            case ADMITTED -> reply.hasStoredLogId() ? reply.getAdmitted() : reply.getRaftVotersCount() > 0;
+            case ADMITTED -> reply.getAdmitted();
             case HAS_LEADER -> reply.getControllerId() >= 0;
             case AWAITS_ADDITION -> reply.getAwaitsAddition();
             case KNOWS_LOG -> reply.getKnowsLog();

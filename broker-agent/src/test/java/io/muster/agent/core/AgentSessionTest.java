@@ -229,6 +229,15 @@ class AgentSessionTest {
     }
 
     @Test
+    void aBrokerWaitsForAnOlderControllerAndNamesTheUpgradeSteps() {
+        rig.core.start(rig.nowNs);
+        rig.refuseNext(RefusalCode.UNSUPPORTED_VERSION, "The cluster writes 7.", "");
+
+        assertThat(rig.core.state()).isEqualTo(AgentState.JOINING);
+        assertThat(rig.core.because()).contains("The cluster writes 7.", "muster features finalize", "stop all nodes");
+    }
+
+    @Test
     void duplicateNodeIsTriedAgainForAWhileAndThenGivenUp() {
         rig.core.start(rig.nowNs);
         for (int i = 0; i < 100 && rig.core.state() != AgentState.FAILED; i++) {

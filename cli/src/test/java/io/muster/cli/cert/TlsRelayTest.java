@@ -13,6 +13,7 @@ import io.muster.agent.work.CallbackListener;
 import io.muster.agent.work.LeadMarks;
 import io.muster.client.locate.NodeQuestions;
 import io.muster.client.transport.Channels;
+import io.muster.metadata.record.PeerVersion;
 import io.muster.net.HostPort;
 import io.muster.rpc.v1.ConnectionPath;
 import io.muster.rpc.v1.DescribeNodeReply;
@@ -120,7 +121,9 @@ class TlsRelayTest {
     @Test
     void aBrokerCanNeitherRelayNorHaveAnotherBrokersSessionRelayed() throws Exception {
         Register.Builder register = Register.newBuilder()
-                .setBroker(Registration.newBuilder().setBrokerId(8))
+                .setBroker(Registration.newBuilder()
+                        .setProtocol(PeerVersion.PROTOCOL)
+                        .setBrokerId(8))
                 .addAllUnreachable(voters);
         for (String voter : voters) {
             assertThat(response(voter, register.clearRelayedBy())).contains("only with the certificate of node/8");

@@ -1,16 +1,12 @@
 package io.muster.controller.duties;
 
-import io.muster.controller.decide.Command;
-import io.muster.controller.decide.cluster.BeginGeneration;
 import io.muster.controller.decide.cluster.Bootstrap;
+import io.muster.controller.decide.cluster.RaiseLevel;
 import io.muster.controller.decide.cluster.RecordTiming;
-import io.muster.controller.decide.membership.MigrateOperatorFences;
 import io.muster.controller.liveness.FailureDetector;
 import io.muster.controller.observed.ObservedStatus;
-import io.muster.controller.submit.Errors;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.Applied;
-import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
@@ -20,8 +16,7 @@ public final class Duties {
     private static final SafeLogger LOG = SafeLogger.of(Duties.class);
 
     private final Supplier<DutySettings> settings;
-    private final String clusterId;
-    private final int formatLevel;
+    private final FirstCommands first;
     private final DutyCommands commands;
     private final FailureDetector failures;
     private final FencingDuty fencing;
@@ -41,19 +36,19 @@ public final class Duties {
 
     private long settledSinceNs;
     private boolean recordingTiming;
-    /** A command of {@link #initialize} failed with a retriable error. */
-    private boolean initializationFailed;
 
     /**
      * @param settings as of now: operators change them while this runs
      * @param clusterId written by the first controller of a new cluster
      * @param formatLevel the level at which a new log starts
+     * @param raiseCheck completes on the thread of this object
      * @param image the image with which the leadership begins
      */
     public Duties(
             Supplier<DutySettings> settings,
             String clusterId,
             int formatLevel,
+            RaiseCheck raiseCheck,
             FailureDetector failures,
             ObservedStatus observed,
             DutyQueue queue,
@@ -61,10 +56,14 @@ public final class Duties {
             MetadataImage image,
             long nowNs) {
         this.settings = settings;
-        this.clusterId = clusterId;
-        this.formatLevel = formatLevel;
+
         this.commands = new DutyCommands(queue);
         this.failures = failures;
+        this.first = new FirstCommands(
+                commands,
+                () -> new Bootstrap(clusterId, settings.get().sessionTimeoutMs(), formatLevel, failures.leaseTerms()),
+                () -> new RaiseLevel(settings.get().sessionTimeoutMs(), failures.leaseTerms()),
+                raiseCheck);
         this.fencing = new FencingDuty(commands, failures, settings, events);
         this.pace = new BalancePace(failures::strainNs, failures::overloadNs, nowNs);
         this.releases = new ReleaseDeadlines(
@@ -86,31 +85,7 @@ public final class Duties {
         this.settingsOffset = image.settings().changedOffset();
         this.settledSinceNs = nowNs;
         onImageReplaced(image, nowNs);
-        initialize(image, nowNs);
-    }
-
-    /** Submits the commands that must precede every registration. */
-    private void initialize(MetadataImage image, long nowNs) {
-        initializationFailed = false;
-        if (image.nextOffset() == 0) {
-            submitFirst(
-                    new Bootstrap(clusterId, settings.get().sessionTimeoutMs(), formatLevel, failures.leaseTerms()),
-                    nowNs,
-                    "Could not write the identity of the new cluster");
-        } else if (Generation.isUnwritten(image)) {
-            submitFirst(new BeginGeneration(), nowNs, "Could not record the quorum recovery in the history");
-        }
-        if (MigrateOperatorFences.isNeeded(image)) {
-            submitFirst(
-                    new MigrateOperatorFences(), nowNs, "Could not migrate the operator fences of the earlier version");
-        }
-    }
-
-    private void submitFirst(Command<Boolean> command, long nowNs, String failure) {
-        commands.urgent(command, nowNs, written -> {}, error -> {
-            initializationFailed |= Errors.passes(error);
-            Errors.tell(LOG, error, failure);
-        });
+        first.run(image, nowNs);
     }
 
     /** The image was replaced by a snapshot. Commands that are under way are still answered. */
@@ -142,8 +117,9 @@ public final class Duties {
 
     /** Does what is due. */
     public void run(MetadataImage committed, long nowNs, long clockMs) {
-        if (initializationFailed) {
-            initialize(committed, nowNs);
+        first.run(committed, nowNs);
+        if (RaiseLevel.isNeeded(committed)) {
+            return;
         }
         recordTiming(committed, nowNs);
         fencing.run(committed, nowNs, clockMs);
@@ -165,6 +141,9 @@ public final class Duties {
 
     /** When {@link #run} is due if nothing happens before. */
     public long nextDeadlineNs(MetadataImage committed, long nowNs) {
+        if (RaiseLevel.isNeeded(committed)) {
+            return Math.max(first.nextNs(), nowNs);
+        }
         long next = Math.min(balance.nextNs(committed), leaderless.nextNs(committed));
         next = Math.min(next, Math.min(resources.nextNs(committed), operations.nextNs(committed)));
         next = Math.min(next, Math.min(fencing.nextNs(nowNs), releases.nextNs(nowNs)));

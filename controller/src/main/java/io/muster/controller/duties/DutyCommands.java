@@ -30,7 +30,7 @@ final class DutyCommands {
         answer(queue.submit(command, nowNs), done, failed);
     }
 
-    private <R> void answer(CompletionStage<R> answer, Consumer<R> done, Consumer<Throwable> failed) {
+    <R> void answer(CompletionStage<R> answer, Consumer<R> done, Consumer<Throwable> failed) {
         answer.whenComplete((reply, error) -> {
             if (ended) {
                 return;

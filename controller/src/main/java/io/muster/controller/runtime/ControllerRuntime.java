@@ -8,9 +8,11 @@ import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.MetadataQuota;
 import io.muster.controller.decide.PieceLimits;
 import io.muster.controller.decide.Voters;
+import io.muster.controller.decide.cluster.RaiseLevel;
 import io.muster.controller.decide.handover.ElectLeader;
 import io.muster.controller.decide.operation.Forgetting;
 import io.muster.controller.duties.Duties;
+import io.muster.controller.duties.RaiseCheck;
 import io.muster.controller.lease.LeaseQuorum;
 import io.muster.controller.lease.Promises;
 import io.muster.controller.lease.ReportSource;
@@ -33,6 +35,8 @@ import io.muster.controller.session.SessionContext;
 import io.muster.controller.session.SessionPeer;
 import io.muster.controller.session.SessionRelays;
 import io.muster.controller.submit.Submitter;
+import io.muster.error.ErrorCode;
+import io.muster.error.MusterException;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
@@ -90,6 +94,7 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
             id -> image().broker(id).map(Broker::endpoint);
     private volatile Supplier<ControllerNotice.Builder> voters = ControllerNotice::newBuilder;
     private volatile ReportSource otherVoters = ReportSource.NONE;
+    private volatile RaiseCheck raiseCheck = () -> CompletableFuture.completedStage(Optional.empty());
     private volatile MetadataQuota quota = MetadataQuota.UNLIMITED;
     private volatile long epoch;
     private volatile boolean isSuperseded;
@@ -135,6 +140,7 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
                         () -> inForce.now().duties(),
                         clusterId,
                         settings.formatLevel(),
+                        () -> raiseCheck.objection().whenCompleteAsync((objection, error) -> {}, environment.loop()),
                         liveness.failures(),
                         observed(),
                         queue,
@@ -204,7 +210,12 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
 
     @Override
     public <R> CompletionStage<R> submit(Command<R> command) {
-        return epoch == 0 ? CompletableFuture.failedStage(DecisionLoop.notController()) : loop.submit(command);
+        if (epoch == 0) {
+            return CompletableFuture.failedStage(DecisionLoop.notController());
+        }
+        return RaiseLevel.isNeeded(image())
+                ? CompletableFuture.failedStage(new MusterException(ErrorCode.OVERLOADED, RaiseLevel.PENDING))
+                : loop.submit(command);
     }
 
     /** Commands that wait: on their way to the loop, or in it. An estimate when read from another thread. */
@@ -307,6 +318,11 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
     /** Says how the controller reaches the other voters for their reports. */
     public void collectReportsFrom(ReportSource source) {
         otherVoters = source;
+    }
+
+    /** Says how the controller finds the voters that could not read a raised log. */
+    public void checkRaiseBy(RaiseCheck check) {
+        raiseCheck = check;
     }
 
     /** See {@link Appends#commitWaitNs}. */

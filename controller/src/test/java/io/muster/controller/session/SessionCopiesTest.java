@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.muster.controller.Rig;
 import io.muster.controller.decide.resource.AlterResource;
 import io.muster.controller.decide.resource.CreateResource;
-import io.muster.controller.runtime.ControllerEvents;
-import io.muster.controller.runtime.ControllerSettings;
 import io.muster.log.v1.StateKind;
 import io.muster.rpc.v1.AlterResourceRequest;
 import io.muster.rpc.v1.CopyReport;
@@ -15,8 +13,6 @@ import io.muster.rpc.v1.CopyUpdate;
 import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.Heartbeat;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class SessionCopiesTest {
 
@@ -45,11 +41,9 @@ class SessionCopiesTest {
                 .setPresence(CopyReport.Presence.STORED);
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {6, 7})
-    void noPartitionIsCreatedOverAForgottenCopyThatABrokerStillStores(int formatLevel) {
-        try (Rig rig =
-                new Rig(ControllerSettings.DEFAULTS.withFormatLevel(formatLevel), ControllerEvents.NONE).lead()) {
+    @Test
+    void noPartitionIsCreatedOverAForgottenCopyThatABrokerStillStores() {
+        try (Rig rig = new Rig().lead()) {
             Rig.Client client = rig.client(1);
             long id = rig.ask(create("d")).getResource().getResourceId();
             report(rig, client, true, stored(id, 1));

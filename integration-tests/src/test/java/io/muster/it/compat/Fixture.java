@@ -13,13 +13,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
  * The files that {@code write-fixtures.sh} wrote at one format level.
  *
- * @param directory "level-N" from the commit that added the level, or "level-N-COMMIT" from a later release
+ * @param directory "level-N" from the commit that added the level, "level-N-COMMIT" from a later release, or "level-N-HOW" from {@code interrupted/write.sh}
  */
 record Fixture(int level, String directory) {
     static final String CLUSTER_ID = "6d757374-6572-4000-8000-000000000001";
@@ -32,6 +34,10 @@ record Fixture(int level, String directory) {
         this(level, "level-" + level);
     }
 
+    static Fixture interrupted(int level, String how) {
+        return new Fixture(level, "level-" + level + "-" + how);
+    }
+
     static Fixture ofRelease(String commit, int level) {
         return new Fixture(level, "level-" + level + "-" + commit);
     }
@@ -39,6 +45,34 @@ record Fixture(int level, String directory) {
     /** Without proof of death, the controller has no reason to connect to the ports that the fixture's brokers had. */
     static Path voter(Nodes nodes) throws IOException {
         return nodes.configure(1, "controller", "broker.proof.of.death.enabled=false");
+    }
+
+    /** The config files of all its voters. The Raft log has the addresses of several voters, so those listen on the recorded ports. */
+    static List<Path> voters(Nodes nodes, Path dir) throws IOException {
+        if (!Files.exists(dir.resolve("node-6"))) {
+            return List.of(voter(nodes));
+        }
+        Map<Integer, String> listeners =
+                new TreeMap<>(Map.of(1, nodes.bootstrap(), 6, nodes.freeAddress(), 7, nodes.freeAddress()));
+        List<Path> configs = new ArrayList<>();
+        for (int id : listeners.keySet()) {
+            configs.add(Files.write(
+                    dir.resolve(id + ".properties"),
+                    List.of(
+                            "node.id=" + id,
+                            "process.roles=controller",
+                            "log.dir=" + dir.resolve("node-" + id),
+                            "listener=" + listeners.get(id),
+                            "quorum.listener=127.0.0.1:" + (id == 1 ? 14700 : 14710 + id),
+                            "controller.quorum.bootstrap.servers=" + String.join(",", listeners.values()),
+                            "broker.proof.of.death.enabled=false")));
+        }
+        return configs;
+    }
+
+    /** False for an interrupted cluster, whose state changes when it starts. */
+    boolean hasAnswers() {
+        return Files.exists(file("").resolve("answers"));
     }
 
     Path file(String name) {

@@ -33,7 +33,8 @@ class StoredDataTest {
             Fixture.ofRelease("c770419e", 5),
             Fixture.ofRelease("7072b79b", 6),
             Fixture.ofRelease("0c7de5a6", 7),
-            Fixture.ofRelease("6c4ffe96", 8));
+            Fixture.ofRelease("6c4ffe96", 8),
+            Fixture.ofRelease("13cd04c8", 8));
 
     @TempDir
     Path dir;
@@ -73,10 +74,11 @@ class StoredDataTest {
         try (Nodes nodes = new Nodes(dir);
                 DataBrokers dataBrokers = new DataBrokers(nodes, dir)) {
             nodes.start(voter(nodes));
+            awaitRaise(nodes);
 
             assertThat(fixture.differences(nodes)).isEmpty();
             assertThat(parse(nodes.ask("features describe")).get("formatLevel").getAsInt())
-                    .isEqualTo(fixture.level());
+                    .isEqualTo(Math.max(fixture.level(), LogCodec.OLDEST_RUNNING_LEVEL));
             String retried =
                     nodes.ask("resources create orders --partitions 4 --replicas 2 --request-id create-orders");
             assertThat(fixture.differences(fixture.file("create-orders.json"), retried))
@@ -206,6 +208,10 @@ class StoredDataTest {
         assertThat(epochs.values())
                 .as("fencing tokens keep rising")
                 .allMatch(epoch -> epoch >= recorded.get("offset").getAsLong());
+    }
+
+    static void awaitRaise(Nodes nodes) {
+        nodes.awaitThat("the log is raised", () -> nodes.quorum().getFormatLevel() >= LogCodec.OLDEST_RUNNING_LEVEL);
     }
 
     private static JsonObject parse(String json) {

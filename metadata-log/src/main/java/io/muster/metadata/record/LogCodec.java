@@ -18,6 +18,9 @@ import java.util.Map;
 public final class LogCodec {
     /** The format level of a log that names none. */
     public static final int FIRST_LEVEL = 1;
+    /** The lowest format level at which a cluster of this software runs. The controller raises a log of an earlier one. */
+    public static final int OLDEST_RUNNING_LEVEL = 8;
+
     /** The highest format level that this software reads. What is written is the log's own level, a fact in it. */
     public static final int NEWEST_LEVEL = 8;
 

@@ -140,7 +140,7 @@ public final class AgentSettingsBuilder {
                 CALLBACK_THREADS_MAX,
                 settings.get(BrokerKeys.LEAD_CONCURRENCY),
                 settings.get(BrokerKeys.PREPARE_INTERRUPT),
-                LogCodec.FIRST_LEVEL,
+                LogCodec.OLDEST_RUNNING_LEVEL,
                 LogCodec.NEWEST_LEVEL,
                 version);
     }

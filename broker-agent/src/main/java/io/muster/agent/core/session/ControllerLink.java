@@ -11,11 +11,11 @@ import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.NodeRemovedException;
+import io.muster.metadata.record.PeerVersion;
 import io.muster.rpc.v1.AddressState;
 import io.muster.rpc.v1.CheckpointSave;
 import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.LeaseRenewal;
-import io.muster.rpc.v1.RefusalCode;
 import io.muster.rpc.v1.Registered;
 import io.muster.rpc.v1.SessionRefused;
 import io.muster.text.OneLine;
@@ -40,6 +40,9 @@ public final class ControllerLink {
     private static final long MAX_PAUSE_REGISTERED_NS = Nanos.ofMillis(250);
 
     private static final long REFUSED_PAUSE_NS = Nanos.ofMillis(500);
+
+    private static final String UPGRADE_STEPS = " To upgrade from 0.5.0, " + PeerVersion.FINALIZE
+            + ". From an earlier release, " + PeerVersion.FULL_STOP + ".";
 
     private final AgentSettings settings;
     private final int me;
@@ -284,13 +287,15 @@ public final class ControllerLink {
                 lost(message, session.endpoint(), nowNs);
                 yield Optional.empty();
             }
-            case WRONG_CLUSTER, UNSUPPORTED_VERSION -> {
-                if (!message.equals(lastMismatch)) {
-                    LOG.error("Broker {}: refused by {}: {}", me, session.endpoint(), message);
-                }
-                pause(message, nowNs);
-                lastMismatch = message;
-                yield mismatchIf(refusal.getCode() == RefusalCode.WRONG_CLUSTER ? allAreForeign : firstJoin);
+            case WRONG_CLUSTER -> {
+                noteMismatch(message, nowNs);
+                yield mismatchIf(allAreForeign);
+            }
+            case UNSUPPORTED_VERSION -> {
+                // This node waits for an older controller, because a finalize needs its voter's answer.
+                boolean isOlder = refusal.getProtocol() == 0;
+                noteMismatch(isOlder ? message + UPGRADE_STEPS : message, nowNs);
+                yield mismatchIf(firstJoin && !isOlder);
             }
             case OLD_GENERATION -> {
                 leave(message, nowNs);
@@ -307,6 +312,14 @@ public final class ControllerLink {
                 yield Optional.empty();
             }
         };
+    }
+
+    private void noteMismatch(String message, long nowNs) {
+        if (!message.equals(lastMismatch)) {
+            LOG.error("Broker {}: refused by {}: {}", me, session.endpoint(), message);
+        }
+        pause(message, nowNs);
+        lastMismatch = message;
     }
 
     private Optional<MusterException> mismatchIf(boolean isFinal) {

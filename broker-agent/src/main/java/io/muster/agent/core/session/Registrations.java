@@ -4,6 +4,7 @@ import io.muster.agent.core.base.AgentSettings;
 import io.muster.metadata.image.broker.BrokerLimits;
 import io.muster.metadata.image.broker.CodeTags;
 import io.muster.metadata.image.broker.StoredLists;
+import io.muster.metadata.record.PeerVersion;
 import io.muster.rpc.v1.Registration;
 import io.muster.text.OneLine;
 import java.util.Map;
@@ -60,6 +61,7 @@ public final class Registrations {
                 .setMinFormatLevel(settings.minFormatLevel())
                 .setMaxFormatLevel(settings.maxFormatLevel())
                 .setVersion(settings.version())
+                .setProtocol(PeerVersion.PROTOCOL)
                 .putAllEndpoints(endpoints)
                 .setWorkload(settings.workload().toRecord())
                 .build();

@@ -8,13 +8,12 @@ import io.muster.log.v1.LeaseTermsRecord;
 import io.muster.log.v1.Record;
 import io.muster.log.v1.TimingRecord;
 import io.muster.metadata.image.MetadataImage;
-import io.muster.metadata.record.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * Records the controller's timings in the log: the lease terms, from format level 6 on, and the longest session timeout of which leases
+ * Records the controller's timings in the log: the lease terms, and the longest session timeout of which leases
  * may still run. Whoever does not know those leases, such as a restarted voter, waits for that bound. It is raised with the first longer
  * lease, and lowered only after the last one has ended. True if something was written.
  *
@@ -65,8 +64,7 @@ public record RecordTiming(long sessionTimeoutMs, LeaseTermsRecord terms, Option
     }
 
     private boolean changesTerms(MetadataImage image) {
-        return Feature.MAJORITY_LEASES.isIn(image.formatLevel())
-                && !terms.equals(image.leases().terms());
+        return !terms.equals(image.leases().terms());
     }
 
     static Record fact(long sessionTimeoutMs) {

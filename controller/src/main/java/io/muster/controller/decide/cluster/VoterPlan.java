@@ -6,6 +6,7 @@ import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.metadata.log.ReplicationStatus.VoterStatus;
 import io.muster.metadata.log.VoterSeat;
+import io.muster.metadata.record.PeerVersion;
 import io.muster.rpc.v1.ChangeVotersRequest;
 import io.muster.rpc.v1.DescribeNodeReply;
 import java.util.ArrayList;
@@ -120,6 +121,10 @@ public record VoterPlan(List<VoterSeat> next, String sentence) {
             throw refusal("That address belongs to node " + answer.getNodeId() + " of cluster " + answer.getClusterId()
                     + ", not node " + node + " of this cluster.");
         }
+        PeerVersion version = PeerVersion.of(answer);
+        if (!version.isSupported()) {
+            throw refusal(version.refusal("Node " + node));
+        }
         if (answer.getRaftId().isEmpty()) {
             throw refusal("Node " + node + " has no controller role. Add 'controller' to its process.roles, set its"
                     + " quorum.listener, and restart it.");
@@ -141,11 +146,8 @@ public record VoterPlan(List<VoterSeat> next, String sentence) {
         }
         if (VoterSeat.isInitial(answer.getRaftId())) {
             throw refusal("Node " + node
-                    + (answer.hasStoredLogId()
-                            ? " has not found this quorum, or still has the directory of a former voter. Its log says which. Check that it "
-                                    + "can reach the voters and that its former log.dir was moved aside, and retry."
-                            : " is configured as an initial voter. Remove controller.quorum.voters from its"
-                                    + " config, move its log.dir aside, and start it again."));
+                    + " has not found this quorum, or still has the directory of a former voter. Its log says which. Check that it "
+                    + "can reach the voters and that its former log.dir was moved aside, and retry.");
         }
         return new VoterSeat(answer.getRaftId(), node, answer.getQuorumEndpoint());
     }

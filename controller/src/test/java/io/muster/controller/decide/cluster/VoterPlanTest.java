@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.muster.metadata.log.ReplicationStatus.VoterStatus;
 import io.muster.metadata.log.VoterSeat;
+import io.muster.metadata.record.PeerVersion;
 import io.muster.rpc.v1.ChangeVotersRequest;
 import io.muster.rpc.v1.DescribeNodeReply;
 import java.util.List;
@@ -27,6 +28,7 @@ class VoterPlanTest {
 
     private static DescribeNodeReply node(int id, String raftId) {
         return DescribeNodeReply.newBuilder()
+                .setProtocol(PeerVersion.PROTOCOL)
                 .setClusterId("c")
                 .setNodeId(id)
                 .setRaftId(raftId)
@@ -100,7 +102,13 @@ class VoterPlanTest {
         refused("does not respond", add(4), initial(3), 0);
         refused("That address belongs to node 5", add(4), initial(3), 0, node(5, "5-a"));
         refused("no controller role", add(4), initial(3), 0, node(4, ""));
-        refused("configured as an initial voter", add(4), initial(3), 0, node(4, "4"));
+        refused("has not found this quorum", add(4), initial(3), 0, node(4, "4"));
+        refused(
+                "Node 4 runs a release before 0.5.0 (0.4.0)",
+                add(4),
+                initial(3),
+                0,
+                node(4, "4-aa").toBuilder().clearProtocol().setVersion("0.4.0").build());
     }
 
     @Test

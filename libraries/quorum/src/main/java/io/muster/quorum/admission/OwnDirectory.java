@@ -11,6 +11,8 @@ import io.muster.quorum.VoterPosition;
 import io.muster.quorum.admission.StartingVoter.Stage;
 import io.muster.quorum.durability.StartChecks;
 import io.muster.quorum.files.RaftFiles;
+import io.muster.quorum.files.RatisLogReader;
+import io.muster.quorum.files.RatisLogReader.Item;
 import io.muster.quorum.files.ReplacedFiles;
 import io.muster.quorum.files.VoterMilestones;
 import io.muster.quorum.recovery.SurvivingLog;
@@ -62,6 +64,23 @@ final class OwnDirectory {
         } catch (MusterException damaged) {
             return 0; // the start of the log reports it
         }
+    }
+
+    /** True if the log on this disk has reached the format level. Reads it up to that point. */
+    boolean hasFormatLevel(int level) {
+        boolean[] isReached = {false};
+        try {
+            RatisLogReader.readLogWhile(storage.raftDirectory(), item -> {
+                isReached[0] =
+                        (item instanceof Item.Entry entry && entry.entry().getFormatLevel() >= level)
+                                || (item instanceof Item.Snapshot snapshot
+                                        && snapshot.image().formatLevel() >= level);
+                return !isReached[0];
+            });
+        } catch (MusterException damaged) {
+            return false; // the start of the log reports it
+        }
+        return isReached[0];
     }
 
     /** The voters on this disk, or else the listed ones. */

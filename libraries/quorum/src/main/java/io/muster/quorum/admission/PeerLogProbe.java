@@ -27,6 +27,11 @@ public interface PeerLogProbe {
         return new Survey(everybody(), List.of());
     }
 
+    /** The format level that the controller reports; 0 if it cannot be asked. Blocks for a few seconds at most. */
+    default int formatLevel() {
+        return 0;
+    }
+
     /** True if the controller confirms that it does not hear from the current voter of this node. Blocks for a few seconds at most. */
     default boolean isOwnSeatSilent() {
         return false;

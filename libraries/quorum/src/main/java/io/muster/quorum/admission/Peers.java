@@ -56,6 +56,11 @@ final class Peers {
         return ofThisQuorum.stream();
     }
 
+    /** Also those that a blank voter would join after a recovery. */
+    Stream<PeerLog> ofThisOrNewerQuorum() {
+        return all.stream().filter(peer -> !isForeign(peer) && peer.log().generation() >= generation);
+    }
+
     /** Those of {@link #ofThisQuorum} that have checked this voter's claim. */
     Stream<PeerLog> replies() {
         return replies.stream().filter(peer -> peer.nodeId() != self.nodeId() && isOfThisQuorum(peer));

@@ -2,6 +2,7 @@ package io.muster.quorum.admission;
 
 import io.muster.config.Voter;
 import io.muster.metadata.log.VoterSeat;
+import io.muster.metadata.record.PeerVersion;
 import io.muster.net.HostPort;
 import io.muster.quorum.admission.PeerLog.Flag;
 import io.muster.quorum.admission.StartingVoter.Stage;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /**
@@ -67,6 +69,37 @@ public final class StartDecision {
                 || (verdict instanceof Verdict.Resume
                         && voters().size() == 1
                         && self.listed().size() > 1);
+    }
+
+    /**
+     * The {@link #verdict()}, unless this voter must wait for an upgrade. As the controller, it would raise the format level under the others.
+     *
+     * @param isLevelSupported whether the log has a format level that this version runs at; asked only beside a voter of 0.5.0
+     */
+    public Verdict verdict(BooleanSupplier isLevelSupported) {
+        Optional<String> unsupported = unsupportedVoter();
+        if (unsupported.isPresent()) {
+            return new Verdict.Wait(unsupported.get());
+        }
+        Verdict verdict = verdict();
+        if (verdict instanceof Verdict.Wait || verdict instanceof Verdict.Refuse) {
+            return verdict;
+        }
+        return peers.ofThisOrNewerQuorum()
+                .filter(peer -> peer.is(Flag.PREVIOUS_RELEASE) && !peer.log().isBlank())
+                .findFirst()
+                .filter(peer -> !isLevelSupported.getAsBoolean())
+                .<Verdict>map(peer -> new Verdict.Wait(messages.unfinalized(peer)))
+                .orElse(verdict);
+    }
+
+    /** The message about an answering voter of a release before 0.5.0, if there is one. */
+    public Optional<String> unsupportedVoter() {
+        return peers.ofThisOrNewerQuorum()
+                .filter(peer -> peer.is(Flag.UNSUPPORTED_RELEASE))
+                .map(PeerLog::nodeId)
+                .min(Integer::compare)
+                .map(node -> PeerVersion.unsupported("Voter " + node));
     }
 
     // ---- a voter that has taken part
@@ -257,6 +290,15 @@ public final class StartDecision {
                 .collect(Collectors.toMap(PeerLog::nodeId, PeerLog::directoryId));
     }
 
+    /** The node ids of the {@link #witnesses} that run no earlier release. */
+    Set<Integer> witnessesOfThisRelease() {
+        Set<Integer> witnesses = new HashSet<>(witnesses().keySet());
+        peers.replies()
+                .filter(peer -> peer.is(Flag.UNSUPPORTED_RELEASE) || peer.is(Flag.PREVIOUS_RELEASE))
+                .forEach(peer -> witnesses.remove(peer.nodeId()));
+        return witnesses;
+    }
+
     private boolean vouches(PeerLog peer) {
         String raftId = peer.state().raftId();
         if (peer.is(Flag.AWAITS_ADDITION)) {
@@ -269,10 +311,7 @@ public final class StartDecision {
         if (!peer.log().voters().isEmpty()) {
             return peer.log().names(self.claim().raftId());
         }
-        boolean mayHaveOtherVoters = !peer.log().isBlank()
-                && (peer.is(Flag.OLDER_RELEASE)
-                        ? !peer.is(Flag.HAS_LEADER)
-                        : peer.log().id() != 0);
+        boolean mayHaveOtherVoters = !peer.log().isBlank() && peer.log().id() != 0;
         return !mayHaveOtherVoters && peer.state().listed().equals(self.listedIds());
     }
 

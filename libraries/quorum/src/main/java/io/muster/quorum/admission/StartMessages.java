@@ -1,6 +1,8 @@
 package io.muster.quorum.admission;
 
 import io.muster.config.Voter;
+import io.muster.metadata.record.LogCodec;
+import io.muster.metadata.record.PeerVersion;
 import io.muster.metadata.storage.ClusterId;
 import io.muster.net.HostPort;
 import io.muster.quorum.admission.PeerLog.Flag;
@@ -126,6 +128,14 @@ record StartMessages(StartingVoter self, Peers peers) {
 
     private String replaced() {
         return "A newer directory of node " + self.nodeId() + " has replaced this voter. ";
+    }
+
+    String unfinalized(PeerLog peer) {
+        return "Voter " + self.nodeId() + " runs beside 0.5.0, which voter " + peer.nodeId()
+                + " has, only at format level "
+                + LogCodec.OLDEST_RUNNING_LEVEL
+                + ", and no controller has reported that level. To upgrade node by node, "
+                + PeerVersion.FINALIZE + ". Otherwise " + PeerVersion.FULL_STOP + ".";
     }
 
     String logIsGone() {

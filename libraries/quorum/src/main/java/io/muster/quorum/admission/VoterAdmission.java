@@ -6,6 +6,7 @@ import io.muster.error.MusterException;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.broker.NodeRemovedException;
 import io.muster.metadata.log.VoterSeat;
+import io.muster.metadata.record.LogCodec;
 import io.muster.metadata.storage.StorageDirectory;
 import io.muster.quorum.VoterPosition;
 import io.muster.quorum.admission.PeerLog.Flag;
@@ -54,8 +55,10 @@ public final class VoterAdmission {
     private volatile boolean awaitsAddition;
     private volatile String waits = "it has not contacted the other voters yet";
 
-    /** Used only by {@link #await}. */
+    // Used only by await.
     private Survey survey = Survey.NONE;
+    private boolean hasReadLevel;
+    private boolean isLevelSupported;
 
     /**
      * @param raftId the id that its disk and its config give it; the node id only for an initial voter
@@ -222,7 +225,7 @@ public final class VoterAdmission {
                 survey = decision.verdict() instanceof Verdict.Found ? probe.everybodyEvenIfSlow() : quickSurvey();
                 decision = decideNow();
             }
-            Verdict verdict = decision.verdict();
+            Verdict verdict = decision.verdict(this::isLevelSupported);
             if (verdict instanceof Verdict.Refuse refuse && hasHeardEnough) {
                 throw failure(refuse);
             }
@@ -243,12 +246,28 @@ public final class VoterAdmission {
                         .ifPresent(level -> LOG.log(level, "{}", wait.sentence()));
                 if (nowNs - surveyedNs >= SURVEY_EVERY_NS) {
                     survey = quickSurvey();
-                    questions.askAgain(decision.witnesses().keySet());
+                    // The answer of an older release must not outlast its process.
+                    questions.askAgain(decision.witnessesOfThisRelease());
                     surveyedNs = System.nanoTime();
                 }
             }
             questions.ask(self().claim(), announces, roundMs);
         }
+    }
+
+    /** The disk answers without a controller, which may need this voter for its election. */
+    private boolean isLevelSupported() {
+        if (!hasReadLevel) {
+            hasReadLevel = true;
+            isLevelSupported = directory.hasFormatLevel(LogCodec.OLDEST_RUNNING_LEVEL);
+        }
+        isLevelSupported = isLevelSupported || probe.formatLevel() >= LogCodec.OLDEST_RUNNING_LEVEL;
+        return isLevelSupported;
+    }
+
+    /** The message about a running voter of a release before 0.5.0, if there is one. Blocks for a second or two at most. */
+    public Optional<String> unsupportedVoter() {
+        return new StartDecision(self(), List.of(), quickSurvey()).unsupportedVoter();
     }
 
     private Survey quickSurvey() {

@@ -189,14 +189,36 @@ class StartDecisionTest {
     }
 
     @Test
-    void anOlderReleaseCountsOnceItHasDescribedItsLog() {
-        PeerLog blank = TestPeers.withState(fresh(2, THREE), THREE, Flag.OLDER_RELEASE, Flag.NOTES_VOTERS);
-        PeerLog loading = TestPeers.withLog(
-                blank, TestPeers.running(2, "c", List.of(), -1).log());
+    void aVoterWaitsWhileAReleaseBefore050Answers() {
+        PeerLog old = TestPeers.withState(knowsNothing(3), THREE, Flag.UNSUPPORTED_RELEASE);
+        StartingVoter self = returning(claim("d1", 8, FAR), false);
+        Verdict besideOld = new StartDecision(self, List.of(knowsNothing(2)), new Survey(List.of(old), List.of()))
+                .verdict(() -> true);
 
-        assertThat(judge(blank(THREE), blank, fresh(3, THREE))).isEqualTo(new Verdict.Found());
-        assertWaits(judge(blank(THREE), loading, fresh(3, THREE)), "nodes with a log: 2");
-        assertThat(judge(claim("d1", 8, FAR), false, loading)).isEqualTo(new Verdict.Resume());
+        assertWaits(besideOld, "Voter 3 runs a release before 0.5.0", "stop all nodes, copy their directories");
+        assertThat(new StartDecision(self, List.of(knowsNothing(2)), Survey.NONE).verdict(() -> false))
+                .as("a silent voter is not awaited")
+                .isEqualTo(new Verdict.Resume());
+        assertThat(new StartDecision(self, List.of(knowsNothing(2), old), Survey.NONE).witnessesOfThisRelease())
+                .containsExactly(2);
+    }
+
+    @Test
+    void beside050AVoterWaitsForFormatLevel8() {
+        PeerLog previous = TestPeers.withState(knowsNothing(2), THREE, Flag.PREVIOUS_RELEASE);
+        var decision = new StartDecision(returning(claim("d1", 8, FAR), false), List.of(previous), Survey.NONE);
+
+        assertWaits(decision.verdict(() -> false), "muster features finalize");
+        assertThat(decision.verdict(() -> true)).isEqualTo(new Verdict.Resume());
+    }
+
+    @Test
+    void aClusterIsFoundedBeside050() {
+        PeerLog previous = TestPeers.withState(fresh(2, THREE), THREE, Flag.PREVIOUS_RELEASE, Flag.NOTES_VOTERS);
+
+        assertThat(new StartDecision(blank(THREE), List.of(previous, fresh(3, THREE)), Survey.NONE)
+                        .verdict(() -> false))
+                .isEqualTo(new Verdict.Found());
     }
 
     @Test

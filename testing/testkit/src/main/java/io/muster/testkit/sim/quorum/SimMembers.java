@@ -4,6 +4,7 @@ import io.muster.config.Voter;
 import io.muster.error.MusterException;
 import io.muster.metadata.log.ReplicationStatus.VoterStatus;
 import io.muster.metadata.log.VoterSeat;
+import io.muster.metadata.record.PeerVersion;
 import io.muster.net.HostPort;
 import io.muster.rpc.v1.ChangeVotersRequest;
 import io.muster.rpc.v1.DescribeNodeReply;
@@ -84,6 +85,7 @@ final class SimMembers {
     /** @param answering the voters that answer the leader; false if the controller refuses */
     boolean add(int id, Collection<Integer> answering) {
         DescribeNodeReply newcomer = DescribeNodeReply.newBuilder()
+                .setProtocol(PeerVersion.PROTOCOL)
                 .setNodeId(id)
                 .setClusterId(clusterId)
                 .setRaftId(id + "-" + changes)

@@ -1,0 +1,51 @@
+package io.muster.metadata.record;
+
+import io.muster.rpc.v1.DescribeNodeReplyOrBuilder;
+import io.muster.text.OneLine;
+
+/**
+ * The software of another node, and whether this one works with it.
+ *
+ * @param protocol the node's {@link #PROTOCOL}; 0 from 0.5.0 and earlier releases, which differ only in their version
+ */
+public record PeerVersion(int protocol, String version) {
+    /** Rises when nodes must know whether their peer has a new behaviour. Of two nodes, the newer one decides whether they work together. */
+    public static final int PROTOCOL = 1;
+
+    /** The upgrade from any release. */
+    public static final String FULL_STOP = "stop all nodes, copy their directories, and start the new version";
+
+    /** The upgrade from 0.5.0 below {@link LogCodec#OLDEST_RUNNING_LEVEL}. */
+    public static final String FINALIZE = "run 'muster features finalize' while the controller still runs 0.5.0";
+
+    private static final String PREVIOUS = "0.5.0";
+    private static final int VERSION_CHARS_MAX = 40;
+
+    public static PeerVersion of(DescribeNodeReplyOrBuilder node) {
+        return new PeerVersion(node.getProtocol(), node.getVersion());
+    }
+
+    public boolean isSupported() {
+        return protocol > 0 || isPrevious();
+    }
+
+    /** True for 0.5.0, the last release that can run a log below {@link LogCodec#OLDEST_RUNNING_LEVEL}. */
+    public boolean isPrevious() {
+        return protocol == 0 && version.startsWith(PREVIOUS);
+    }
+
+    /** The message about a node that is not supported, such as "Voter 2". */
+    public String refusal(String node) {
+        return refusal(node, version.isEmpty() ? "" : " (" + OneLine.of(version, VERSION_CHARS_MAX) + ")");
+    }
+
+    /** The same if only that much is known. */
+    public static String unsupported(String node) {
+        return refusal(node, "");
+    }
+
+    private static String refusal(String node, String version) {
+        return node + " runs a release before " + PREVIOUS + version
+                + ", which cannot share a cluster with this version. To upgrade, " + FULL_STOP + ".";
+    }
+}
