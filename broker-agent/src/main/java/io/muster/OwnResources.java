@@ -51,7 +51,7 @@ final class OwnResources {
 
     private Workload restrict(Workload workload, Set<String> declared) {
         if (!named.isEmpty()) {
-            return only(named, workload);
+            return Workloads.only(named, workload);
         }
         if (takesAll || !Restricted.of(workload).equals(HandledResources.ALL)) {
             return workload;
@@ -62,11 +62,7 @@ final class OwnResources {
                             + " Muster.builder(config).handles(\"orders\"), or let it take any resource of the cluster with"
                             + " Muster.builder(config).handlesAll(). In Spring Boot, make that call in a MusterCustomizer bean.");
         }
-        return only(declared, workload);
-    }
-
-    private static Workload only(Set<String> resources, Workload workload) {
-        return Workloads.byResource(resources.stream().collect(Collectors.toMap(name -> name, name -> workload)));
+        return Workloads.only(declared, workload);
     }
 
     private static void checkNames(HandledResources handled, Map<String, String> tags, Set<String> singletons) {

@@ -10,6 +10,7 @@ import io.muster.agent.core.port.DropPermit;
 import io.muster.agent.work.Forwarding;
 import io.muster.agent.work.Restricted;
 import io.muster.metadata.image.broker.HandledResources;
+import io.muster.text.OneLine;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -27,6 +29,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Factories and combinators for workloads. Stateless. */
@@ -41,7 +44,13 @@ public final class Workloads {
         if (workloads.isEmpty()) {
             throw new IllegalArgumentException("No workload given; specify at least one resource.");
         }
-        return new ByResource(workloads, null, false);
+        return new ByResource(workloads, null, Entries.WORKLOADS);
+    }
+
+    /** Calls {@code workload} for these resources and no others. */
+    static Workload only(Set<String> resources, Workload workload) {
+        return new ByResource(
+                resources.stream().collect(Collectors.toMap(name -> name, name -> workload)), null, Entries.NAMES);
     }
 
     /** @param others gets the remaining resources that it handles; null for none */
@@ -49,7 +58,7 @@ public final class Workloads {
         if (singletons.isEmpty()) {
             return others == null ? new NoApplication() : others;
         }
-        return new ByResource(singletons, others, true);
+        return new ByResource(singletons, others, Entries.SINGLETONS);
     }
 
     /** Like a standalone node, it gets partitions only in a cluster without applications. */
@@ -308,13 +317,21 @@ public final class Workloads {
         }
     }
 
+    /** What the entries of a {@link ByResource} are. */
+    private enum Entries {
+        WORKLOADS,
+        SINGLETONS,
+        /** The resources of one workload. */
+        NAMES
+    }
+
     private static final class ByResource implements Forwarding {
         private final Map<String, Workload> workloads;
         private final @Nullable Workload others;
-        private final boolean areSingletons;
+        private final Entries entries;
 
-        ByResource(Map<String, Workload> workloads, @Nullable Workload others, boolean areSingletons) {
-            this.areSingletons = areSingletons;
+        ByResource(Map<String, Workload> workloads, @Nullable Workload others, Entries entries) {
+            this.entries = entries;
             this.workloads = new TreeMap<>(workloads);
             this.others = others;
         }
@@ -323,7 +340,9 @@ public final class Workloads {
             Workload workload = targetOf(partition);
             if (workload == null) {
                 throw new IllegalStateException("This broker has no workload for the resource " + partition.resource()
-                        + ", only for " + String.join(", ", workloads.keySet()));
+                        + ", only for "
+                        + OneLine.abbreviate(
+                                String.join(", ", new TreeSet<>(handled().names())), 200));
             }
             return workload;
         }
@@ -373,7 +392,8 @@ public final class Workloads {
 
         @Override
         public void lead(Ownership ownership) throws Exception {
-            if (areSingletons && workloads.containsKey(ownership.partition().resource())) {
+            if (entries == Entries.SINGLETONS
+                    && workloads.containsKey(ownership.partition().resource())) {
                 Singletons.check(ownership.resource());
             }
             of(ownership.partition()).lead(ownership);
@@ -432,7 +452,7 @@ public final class Workloads {
             for (Map.Entry<String, Workload> each : workloads.entrySet()) {
                 String reason = asked.add(each.getValue()) ? each.getValue().unhealthyReason() : null;
                 if (reason != null && !reason.isEmpty()) {
-                    return each.getKey() + ": " + reason;
+                    return entries == Entries.NAMES ? reason : each.getKey() + ": " + reason;
                 }
             }
             return others == null ? "" : others.unhealthyReason();

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -75,6 +76,27 @@ class WorkloadsTest {
         assertThat(Application.isImplemented(all, CallbackKind.BEFORE_RELEASE, PARTITION))
                 .isFalse();
         assertThat(Application.isImplemented(all, CallbackKind.PROPERTIES_CHANGED, new Partition("plain", 2, 0)))
+                .isFalse();
+    }
+
+    @Test
+    void namingItsResourcesKeepsAWorkloadsReasonAndSkipsItsDefaultMethods() {
+        Application application = new Application(Workloads.only(Set.of(PARTITION.resource()), new Workload() {
+            @Override
+            public void lead(Ownership ownership) {}
+
+            @Override
+            public void release(Ownership ownership, Duration timeLeft) {}
+
+            @Override
+            public String unhealthyReason() {
+                return "its disk is full";
+            }
+        }));
+
+        assertThat(application.unhealthyReason()).isEqualTo("its disk is full");
+        assertThat(application.ignores(CallbackKind.PREPARE, PARTITION)).isTrue();
+        assertThat(application.ignores(CallbackKind.PREPARE, new Partition("foreign", 2, 0)))
                 .isFalse();
     }
 

@@ -51,12 +51,12 @@ record Outputs(
 
     @Override
     public boolean skipPrepare(Partition partition) {
-        return application.ignores(CallbackKind.PREPARE);
+        return application.ignores(CallbackKind.PREPARE, partition);
     }
 
     @Override
     public void run(Callback callback) {
-        if (application.ignores(callback.kind())) {
+        if (application.ignores(callback.kind(), callback.partition())) {
             inbox.callbackReturned(callback, null);
         } else {
             runner.run(callback);

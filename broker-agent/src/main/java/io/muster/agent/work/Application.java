@@ -66,17 +66,21 @@ public final class Application {
     }
 
     /** True if a call of this kind would do nothing: a million replicas need not wait for a thread each. */
-    public boolean ignores(CallbackKind kind) {
-        return DEFAULTS.get(workload.getClass()).contains(kind);
+    public boolean ignores(CallbackKind kind, Partition partition) {
+        Workload target = targetOf(workload, partition);
+        return target != null && DEFAULTS.get(target.getClass()).contains(kind);
     }
 
     /** True if the workload that finally gets the partition's calls overrides the method. */
     public static boolean isImplemented(Workload workload, CallbackKind kind, Partition partition) {
-        if (workload instanceof Forwarding forwarding) {
-            Workload target = forwarding.targetOf(partition);
-            return target != null && isImplemented(target, kind, partition);
-        }
-        return !DEFAULTS.get(workload.getClass()).contains(kind);
+        Workload target = targetOf(workload, partition);
+        return target != null && !DEFAULTS.get(target.getClass()).contains(kind);
+    }
+
+    private static @Nullable Workload targetOf(@Nullable Workload workload, Partition partition) {
+        return workload instanceof Forwarding forwarding
+                ? targetOf(forwarding.targetOf(partition), partition)
+                : workload;
     }
 
     /** Makes the call on this thread. Completes with what it threw or its stage failed with; with null if it succeeded. Throws nothing. */

@@ -7,6 +7,7 @@ import io.muster.log.v1.ResourceCopies;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.image.broker.HandledResources;
 import io.muster.metadata.image.broker.StoredLists;
 import io.muster.metadata.image.resource.Resource;
 import java.util.ArrayList;
@@ -118,7 +119,8 @@ public final class DataProblems {
                         + ", where no application handles them, so other brokers have nothing to copy. If no application has ever"
                         + " served the resource, run 'muster resources delete "
                         + names.iterator().next()
-                        + "' and create it again. Otherwise start its application there.";
+                        + "' and create it again. Otherwise start its application there, and "
+                        + HandledResources.howToHandle(names.iterator().next()) + ".";
     }
 
     private static boolean leadsWithoutSuccessor(
