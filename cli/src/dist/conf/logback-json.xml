@@ -12,6 +12,7 @@
     </encoder>
   </appender>
   <logger name="io.muster" level="${MUSTER_LOG_LEVEL:-INFO}"/>
+  <logger name="io.muster.shaded" level="WARN"/>
   <logger name="org.apache.ratis" level="ERROR"/>
   <logger name="org.apache.ratis.grpc.server.GrpcLogAppender" level="OFF"/>
   <root level="WARN">

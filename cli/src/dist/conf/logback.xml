@@ -22,8 +22,8 @@
     <appender-ref ref="brief"/>
   </logger>
   <logger name="org.apache.ratis.grpc.server.GrpcLogAppender" level="OFF"/>
-  <!-- Logs connections that arrive while the listener is closing. -->
-  <logger name="io.muster.shaded.io.netty" level="WARN" additivity="false">
+  <!-- Netty and other relocated libraries, which MUSTER_LOG_LEVEL must not reach. Netty logs connections that arrive while the listener is closing. -->
+  <logger name="io.muster.shaded" level="WARN" additivity="false">
     <appender-ref ref="brief"/>
   </logger>
   <root level="WARN">

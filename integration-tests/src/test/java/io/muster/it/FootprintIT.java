@@ -139,7 +139,7 @@ class FootprintIT {
             assertThat(stock.awaitExit(60)).isNotZero();
             assertThat(stock.output()).contains(DENY_UNSAFE, "muster-embedded").doesNotContain("listens on");
 
-            stock.setEmbedded(true);
+            stock.setArtifact(Artifact.EMBEDDED);
             stock.start();
             cluster.awaitUnfenced(1, 2, 3);
             cluster.create("orders", 6, 2);
@@ -166,7 +166,8 @@ class FootprintIT {
         ProcessCluster cluster = ProcessCluster.prepare(root, voters, 0, List.of(), Map.of());
         for (NodeProcess node : cluster.nodes()) {
             node.setHostProgram(GuestNode.class);
-            node.setEmbedded(node.id() != 2);
+            node.setArtifact(List.of(Artifact.EMBEDDED, Artifact.VOTER, Artifact.DISTRIBUTION)
+                    .get(node.id() - 1));
             node.setEnvironment(Map.of("JDK_JAVA_OPTIONS", flags));
         }
         return cluster;

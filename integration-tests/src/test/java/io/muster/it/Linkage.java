@@ -20,9 +20,11 @@ import org.objectweb.asm.MethodVisitor;
 import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.Type;
 
-/** Makes the JVM verify classes and resolve their references to shaded libraries, without running them. It does that lazily otherwise. */
+/** Makes the JVM verify classes and resolve their references to libraries, without running them. It does that lazily otherwise. */
 final class Linkage extends MethodVisitor {
-    private static final String SHADED = "io/muster/shaded/";
+    /** The libraries that replace Ratis's own copies, and those copies, to which no reference may remain. */
+    private static final List<String> LIBRARIES =
+            List.of("io/muster/shaded/", "io/grpc/", "com/google/", "org/apache/ratis/thirdparty/");
 
     private final Class<?> user;
     private final Set<String> problems;
@@ -139,7 +141,7 @@ final class Linkage extends MethodVisitor {
     }
 
     private void resolve(String owner, String member, Resolution resolution) {
-        if (owner.startsWith(SHADED) && seen.add(owner + member)) {
+        if (LIBRARIES.stream().anyMatch(owner::startsWith) && seen.add(owner + member)) {
             try {
                 resolution.run();
             } catch (ReflectiveOperationException | LinkageError | TypeNotPresentException e) {

@@ -71,8 +71,8 @@ class NemesisIT {
     /** Three initial voters and a standby. */
     private static final int CONTROLLER_NODES = 4;
 
-    /** The other nodes run on {@code muster-embedded}, unless they are on the last release. */
-    private static final int STOCK_VOTER = 2;
+    /** By node id. The other nodes run on {@code muster-embedded}. None of this applies to a node on the last release. */
+    private static final Map<Integer, Artifact> ARTIFACTS = Map.of(2, Artifact.VOTER, 3, Artifact.DISTRIBUTION);
 
     private static final int BROKERS = 5;
     private static final int ADMINISTRATORS = 6;
@@ -121,7 +121,7 @@ class NemesisIT {
                 WitnessSink sink = WitnessSink.start(new InetSocketAddress(lab.address(0), 0), recorder);
                 ProcessCluster cluster = cluster(lab, sink, certificates)) {
             cluster.nodes().forEach(node -> node.setHostProgram(StoreNode.class));
-            cluster.nodes().forEach(node -> node.setEmbedded(node.id() != STOCK_VOTER));
+            cluster.nodes().forEach(node -> node.setArtifact(ARTIFACTS.getOrDefault(node.id(), Artifact.EMBEDDED)));
             cluster.setPatience(CONVERGENCE);
             cluster.connectWith(Channels.tls(anna));
             earlier.ifPresent(version -> cluster.nodes().forEach(node -> node.setHome(version)));

@@ -30,7 +30,7 @@ final class NodeProcess extends ManagedProcess {
     private Path home = Distribution.home();
     private @Nullable Class<?> hostProgram;
     private @Nullable Path javaHome;
-    private boolean isEmbedded;
+    private Artifact artifact = Artifact.DISTRIBUTION;
 
     NodeProcess(int id, Path dir, Path config, NodeHosts hosts, int rpcPort, int httpPort, List<String> nodeArgs) {
         super(id, dir.resolveSibling(config.getFileName().toString().replace(".properties", ".log")), false);
@@ -88,9 +88,9 @@ final class NodeProcess extends ManagedProcess {
         hostProgram = program;
     }
 
-    /** Whether a host program has {@code muster-embedded} instead of the jars of this build's distribution. */
-    void setEmbedded(boolean embedded) {
-        isEmbedded = embedded;
+    /** The libraries of a host program while its home is this build. */
+    void setArtifact(Artifact libraries) {
+        artifact = libraries;
     }
 
     /** The JDK of a host program. */
@@ -122,13 +122,17 @@ final class NodeProcess extends ManagedProcess {
 
     /** Starts the node inside a program of these tests, which is given the config file and the node's arguments. */
     void startInside(Class<?> program, String... extra) {
-        boolean isShaded = isEmbedded && home.equals(Distribution.home());
-        String libraries = isShaded ? EmbeddedJar.pathWithTestkit() : Distribution.classPath(home);
-        List<String> command = javaCommand(libraries + ":" + classesOf(program));
+        String libraries = home.equals(Distribution.home()) ? artifact.classPath() : Distribution.classPath(home);
+        startProgram(libraries + ":" + classesOf(program), program.getName(), extra);
+    }
+
+    /** Likewise for any program. */
+    void startProgram(String classPath, String mainClass, String... extra) {
+        List<String> command = javaCommand(classPath);
         if (javaHome != null) {
             command.set(0, javaHome.resolve("bin/java").toString());
         }
-        command.addAll(List.of(program.getName(), config.toString()));
+        command.addAll(List.of(mainClass, config.toString()));
         command.addAll(nodeArgs);
         command.addAll(List.of(extra));
         run(command, Map.of());

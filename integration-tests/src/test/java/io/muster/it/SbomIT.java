@@ -3,14 +3,15 @@ package io.muster.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.Map;
+import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
@@ -21,113 +22,89 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The SBOM lists the libraries inside the shaded jars, so that a scanner finds their advisories. */
+/** The SBOM lists exactly what is shipped, also inside other jars, so that a scanner finds the advisories that apply. */
 @Tag("gate")
 class SbomIT {
     /** The first two parts of the original package of a relocated class. */
     private static final Pattern RELOCATED =
             Pattern.compile(".*/(?:shaded|thirdparty|repackaged|vendor)/((?:com|io|net|org)/\\w+)/.*\\.class");
 
-    /** The Maven groups that do not begin with the name of their package. */
-    private static final Map<String, String> GROUPS = Map.of("com.codahale", "io.dropwizard.metrics");
+    /** The relocated libraries that leave no pom in their jar. */
+    private static final String WITHOUT_POM =
+            "(smallrye|microprofile|jboss-logging|(micrometer-registry-)?prometheus)-.*|grpc-netty-\\d.*";
 
-    private JsonObject bom = new JsonObject();
+    private record Component(String group, String nameAndVersion) {}
+
+    private final List<Component> listed = new ArrayList<>();
+
+    /** "name-version" of each jar, and of each pom in one. */
+    private final Set<String> shipped = new TreeSet<>();
+
+    private final Set<String> relocatedPackages = new TreeSet<>();
 
     @BeforeEach
     void read() throws IOException {
-        bom = JsonParser.parseString(Files.readString(Distribution.home().resolve("sbom.cdx.json")))
-                .getAsJsonObject();
-    }
-
-    @Test
-    void eachRelocatedPackageBelongsToAListedLibrary() throws IOException {
-        assertThat(unlistedPackages()).isEmpty();
-    }
-
-    @Test
-    void findsALibraryThatIsNotListed() throws IOException {
-        for (JsonObject node : objects("dependencies")) {
-            node.getAsJsonArray("dependsOn")
-                    .asList()
-                    .removeIf(ref -> ref.getAsString().startsWith("pkg:maven/io.netty/"));
-        }
-
-        assertThat(unlistedPackages())
-                .containsExactlyInAnyOrder("grpc-netty-shaded: io.netty", "ratis-thirdparty-misc: io.netty");
-    }
-
-    @Test
-    void theVersionsAreThoseThatTheClassesReport() throws Exception {
-        Object netty = ((Map<?, ?>) Class.forName("org.apache.ratis.thirdparty.io.netty.util.Version")
-                        .getMethod("identify")
-                        .invoke(null))
-                .values()
-                .iterator()
-                .next();
-        Object nettyVersion = netty.getClass().getMethod("artifactVersion").invoke(netty);
-        Object grpcVersion = Class.forName("org.apache.ratis.thirdparty.io.grpc.internal.GrpcUtil")
-                .getField("IMPLEMENTATION_VERSION")
-                .get(null);
-
-        assertThat(dependenciesOf("ratis-thirdparty-misc"))
-                .contains(
-                        "pkg:maven/io.netty/netty-codec-http2@" + nettyVersion + "?type=jar",
-                        "pkg:maven/io.grpc/grpc-netty@" + grpcVersion + "?type=jar")
-                .anyMatch(ref -> ref.startsWith("pkg:maven/com.google.protobuf/protobuf-java@"));
-        assertThat(dependenciesOf("grpc-netty-shaded"))
-                .anyMatch(ref -> ref.startsWith("pkg:maven/io.netty/netty-codec-http2@4."))
-                .anyMatch(ref -> ref.startsWith("pkg:maven/io.netty/netty-tcnative-boringssl-static@2."));
-    }
-
-    @Test
-    void referencesAreUniqueAndOnlyJcToolsLacksAVersion() {
-        List<String> refs = objects("components").stream()
-                .map(component -> component.get("bom-ref").getAsString())
-                .toList();
-
-        assertThat(refs)
-                .doesNotHaveDuplicates()
-                .containsAll(dependenciesOf("grpc-netty-shaded"))
-                .containsAll(dependenciesOf("ratis-thirdparty-misc"));
-        assertThat(refs)
-                .filteredOn(ref -> !ref.contains("@"))
-                .isSubsetOf("pkg:maven/org.jctools/jctools-core?type=jar");
-    }
-
-    /** Maven resolves the libraries that Muster's own jars shade, so those are in the SBOM in any case. */
-    private Set<String> unlistedPackages() throws IOException {
-        Set<String> unlisted = new TreeSet<>();
-        for (Path jar : Distribution.libraryFiles(".jar")) {
-            String name = jar.getFileName().toString().replaceFirst("-\\d.*", "");
-            List<String> listed = name.startsWith("muster-") ? dependenciesOf("[^@]*") : dependenciesOf(name);
-            try (ZipFile zip = new ZipFile(jar.toFile())) {
-                zip.stream()
-                        .map(ZipEntry::getName)
-                        .map(RELOCATED::matcher)
-                        .filter(Matcher::matches)
-                        .map(match -> match.group(1).replace('/', '.'))
-                        .distinct()
-                        .filter(root -> listed.stream()
-                                .noneMatch(ref -> ref.startsWith("pkg:maven/" + GROUPS.getOrDefault(root, root))))
-                        .forEach(root -> unlisted.add(name + ": " + root));
+        JsonParser.parseString(Files.readString(Distribution.home().resolve("sbom.cdx.json")))
+                .getAsJsonObject()
+                .getAsJsonArray("components")
+                .forEach(component -> listed.add(new Component(
+                        text(component, "group"), text(component, "name") + "-" + text(component, "version"))));
+        for (Path file : Distribution.libraryFiles(".jar")) {
+            shipped.add(file.getFileName().toString().replaceFirst("\\.jar$", ""));
+            try (ZipFile jar = new ZipFile(file.toFile())) {
+                for (ZipEntry entry : Collections.list(jar.entries())) {
+                    Matcher relocated = RELOCATED.matcher(entry.getName());
+                    if (relocated.matches()) {
+                        relocatedPackages.add(relocated.group(1).replace('/', '.'));
+                    } else if (entry.getName().endsWith("/pom.properties")) {
+                        shipped.add(nameAndVersion(jar, entry));
+                    }
+                }
             }
+        }
+        // The first is the subject of the SBOM, and the second has the poms of its parts.
+        shipped.removeIf(name -> name.matches("muster-(cli|quorum-with-ratis)-.*"));
+    }
+
+    @Test
+    void allThatIsShippedIsListedInItsVersion() {
+        assertThat(unlisted()).isEmpty();
+    }
+
+    @Test
+    void allThatIsListedIsShipped() {
+        assertThat(listed)
+                .map(Component::nameAndVersion)
+                .filteredOn(name -> !shipped.contains(name))
+                .allMatch(name -> name.matches(WITHOUT_POM));
+    }
+
+    @Test
+    void findsALibraryThatIsNotListed() {
+        listed.removeIf(component -> component.group().matches("io\\.prometheus|org\\.jctools"));
+
+        assertThat(unlisted()).contains("io.prometheus").anyMatch(name -> name.startsWith("jctools-core-"));
+    }
+
+    private Set<String> unlisted() {
+        Set<String> unlisted = new TreeSet<>(shipped);
+        unlisted.addAll(relocatedPackages);
+        for (Component component : listed) {
+            unlisted.remove(component.nameAndVersion());
+            relocatedPackages.stream().filter(component.group()::startsWith).forEach(unlisted::remove);
         }
         return unlisted;
     }
 
-    private List<String> dependenciesOf(String artifactRegex) {
-        List<String> refs = new ArrayList<>();
-        for (JsonObject node : objects("dependencies")) {
-            if (node.get("ref").getAsString().matches(".*/" + artifactRegex + "@.*")) {
-                node.getAsJsonArray("dependsOn").forEach(ref -> refs.add(ref.getAsString()));
-            }
+    private static String nameAndVersion(ZipFile jar, ZipEntry entry) throws IOException {
+        Properties pom = new Properties();
+        try (InputStream in = jar.getInputStream(entry)) {
+            pom.load(in);
         }
-        return refs;
+        return pom.getProperty("artifactId") + "-" + pom.getProperty("version");
     }
 
-    private List<JsonObject> objects(String array) {
-        return bom.getAsJsonArray(array).asList().stream()
-                .map(JsonElement::getAsJsonObject)
-                .toList();
+    private static String text(JsonElement object, String key) {
+        return object.getAsJsonObject().get(key).getAsString();
     }
 }

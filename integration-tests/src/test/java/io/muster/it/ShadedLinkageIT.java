@@ -13,41 +13,63 @@ import java.util.jar.JarFile;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassVisitor;
 import org.objectweb.asm.ClassWriter;
 import org.objectweb.asm.MethodVisitor;
 import org.objectweb.asm.Opcodes;
 
-/** In {@code muster-embedded}, Ratis runs on other versions of gRPC, Netty, protobuf and Guava than it was compiled against. */
+/** In the distribution and in {@code muster-embedded}, Ratis runs on other versions of gRPC, Netty, protobuf and Guava than it was compiled against. */
 class ShadedLinkageIT {
     private static final String RATIS = "io/muster/shaded/org/apache/ratis/";
     private static final String PROTOBUF = "io.muster.shaded.com.google.protobuf.";
 
-    @Test
+    @ParameterizedTest
+    @EnumSource(names = {"DISTRIBUTION", "EMBEDDED"})
     @Tag("smoke")
-    void everyReferenceOfRatisAndOfItsUsersResolves() throws IOException {
-        try (Loader loader = new Loader();
-                JarFile jar = new JarFile(EmbeddedJar.file().toFile())) {
-            List<String> entries = jar.stream().map(JarEntry::getName).toList();
-            List<String> classes = entries.stream()
-                    .filter(name -> name.endsWith(".class"))
-                    .filter(name -> name.startsWith(RATIS) || name.startsWith("io/muster/quorum/"))
-                    .map(name -> name.substring(0, name.length() - ".class".length()))
-                    .toList();
+    void everyReferenceOfRatisAndOfItsUsersResolves(Artifact artifact) throws IOException {
+        List<String> entries = new ArrayList<>();
+        for (Path file : artifact.jars()) {
+            try (JarFile jar = new JarFile(file.toFile())) {
+                jar.stream().map(JarEntry::getName).forEach(entries::add);
+            }
+        }
+        List<String> classes = entries.stream()
+                .filter(
+                        name -> name.matches(
+                                "((io/muster/shaded/)?org/apache/ratis|io/muster/quorum|io/muster/shaded/io/grpc/netty)/.*\\.class"))
+                .map(name -> name.substring(0, name.length() - ".class".length()))
+                .toList();
 
-            assertThat(entries)
-                    .filteredOn(name -> name.matches(".*ratis/thirdparty.*|META-INF/native/.*tcnative.*"))
-                    .isEmpty();
-            assertThat(classes).hasSizeGreaterThan(1_000);
+        assertThat(entries)
+                .filteredOn(name -> name.matches(".*ratis/thirdparty.*|META-INF/native/.*tcnative.*"))
+                .isEmpty();
+        assertThat(classes).hasSizeGreaterThan(1_000);
+        try (Loader loader = new Loader(artifact)) {
             assertThat(Linkage.problems(classes, loader)).isEmpty();
         }
     }
 
     @Test
     @Tag("smoke")
+    void theCheckFindsAMissingMethodOfALibraryUnderItsOwnName() throws IOException {
+        try (Loader loader = new Loader(Artifact.DISTRIBUTION) {
+            @Override
+            protected Class<?> findClass(String name) throws ClassNotFoundException {
+                return name.endsWith(".UnsafeByteOperations") ? without(name, "unsafeWrap") : super.findClass(name);
+            }
+        }) {
+            assertThat(Linkage.problems(List.of("io/muster/quorum/wire/ProtobufBridge"), loader))
+                    .anyMatch(problem -> problem.contains("unsafeWrap"));
+        }
+    }
+
+    @Test
+    @Tag("smoke")
     void theCheckFindsAMissingClassAMissingMethodAndAnUnimplementedOne() throws IOException {
-        try (Loader loader = new Loader() {
+        try (Loader loader = new Loader(Artifact.EMBEDDED) {
             @Override
             protected Class<?> findClass(String name) throws ClassNotFoundException {
                 if (name.endsWith(".EpollEventLoopGroup")) {
@@ -67,16 +89,16 @@ class ShadedLinkageIT {
         }
     }
 
-    /** The jar and its dependencies, apart from the class path of this test. */
+    /** An artifact and its dependencies, apart from the class path of this test. */
     private static class Loader extends URLClassLoader {
-        Loader() throws IOException {
-            super(urls(), ClassLoader.getPlatformClassLoader());
+        Loader(Artifact artifact) throws IOException {
+            super(urls(artifact), ClassLoader.getPlatformClassLoader());
         }
 
-        private static URL[] urls() throws IOException {
+        private static URL[] urls(Artifact artifact) throws IOException {
             List<URL> urls = new ArrayList<>();
-            for (String jar : EmbeddedJar.path().split(":", -1)) {
-                urls.add(Path.of(jar).toUri().toURL());
+            for (Path jar : artifact.jars()) {
+                urls.add(jar.toUri().toURL());
             }
             return urls.toArray(URL[]::new);
         }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Running Ratis on the libraries of {@code muster-embedded} changes neither the protocol between voters nor their files. */
+/** Running Ratis on Muster's libraries, in the distribution or in {@code muster-embedded}, changes neither the protocol between voters nor their files. */
 @Tag("upgrade")
 class ShadedQuorumIT {
     private static final int SHADED = 1;
@@ -42,7 +42,7 @@ class ShadedQuorumIT {
             cluster.node(UNSHADED).setHome(Distribution.home());
             restart(cluster, UNSHADED);
             cluster.node(SHADED).setHome(Distribution.home());
-            cluster.node(SHADED).setEmbedded(true);
+            cluster.node(SHADED).setArtifact(Artifact.EMBEDDED);
             cluster.node(SHADED).setHostProgram(StoreNode.class);
             restart(cluster, SHADED);
             // Its broker can be unfenced before its Raft server has started.

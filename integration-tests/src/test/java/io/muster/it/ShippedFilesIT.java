@@ -81,10 +81,10 @@ class ShippedFilesIT {
         assertThat(listed).containsAll(shipped);
         listed.removeAll(shipped);
         assertThat(listed)
-                .as("the libraries inside muster-broker-agent")
-                .isNotEmpty()
-                .allMatch(jar ->
-                        jar.matches("(smallrye|microprofile|jboss-logging|(micrometer-registry-)?prometheus)-.*"));
+                .as("the libraries inside Muster's jars")
+                .anyMatch(jar -> jar.startsWith("netty-codec-http2-"))
+                .allMatch(jar -> jar.matches("(smallrye|microprofile|jboss-logging|(micrometer-registry-)?prometheus"
+                        + "|(grpc-)?netty|jctools|ratis(?!-thirdparty))-.*"));
     }
 
     @Test

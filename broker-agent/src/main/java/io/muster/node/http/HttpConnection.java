@@ -143,7 +143,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
                 new HttpReply(404, "not found; try /metrics, /routes, /livez, /readyz, /rolloutz or /can-stop\n"));
     }
 
-    /** The codec queues an entry for each request that it decodes, without a limit. Reading continues, to notice the client's close. */
+    /** Only one request is answered, so decoding more would waste memory and time. Reading continues, to notice the client's close. */
     private static void discardFurtherInput(ChannelPipeline pipeline) {
         pipeline.addBefore(pipeline.context(HttpServerCodec.class).name(), null, new ChannelInboundHandlerAdapter() {
             @Override

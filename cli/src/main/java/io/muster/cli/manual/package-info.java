@@ -1,4 +1,4 @@
-/** Run by the build, never by a user: makes the man pages, the completions and the documentation site, and completes the SBOM. */
+/** Run by the build, never by a user: makes the man pages, the completions and the documentation site. */
 @NullMarked
 package io.muster.cli.manual;
 

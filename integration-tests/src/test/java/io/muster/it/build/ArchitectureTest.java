@@ -68,6 +68,7 @@ class ArchitectureTest {
     private static final DescribedPredicate<JavaClass> THE_OUTSIDE = resideInAnyPackage(
             "org.apache.ratis..",
             "io.grpc..",
+            "io.muster.shaded..",
             "java.net..",
             "java.net.http..",
             "com.sun.net.httpserver..",
@@ -144,7 +145,7 @@ class ArchitectureTest {
                     "io.muster.cli..")
             .should()
             .dependOnClassesThat()
-            .resideInAPackage("io.grpc..");
+            .resideInAnyPackage("io.grpc..", "io.muster.shaded.io.grpc..", "io.muster.shaded.io.netty..");
 
     /** So that there is one door for credentials. */
     @ArchTest
@@ -153,7 +154,7 @@ class ArchitectureTest {
             .resideOutsideOfPackage("io.muster.client.transport..")
             .should()
             .dependOnClassesThat()
-            .haveNameMatching("io\\.grpc\\.(.*ChannelCredentials|.*NettyChannelBuilder)")
+            .haveNameMatching("(io\\.muster\\.shaded\\.)?io\\.grpc\\.(.*ChannelCredentials|.*NettyChannelBuilder)")
             .orShould()
             .callMethod(ManagedChannelBuilder.class, "forAddress", String.class, int.class)
             .orShould()

@@ -14,7 +14,8 @@ final class UncaughtErrors implements UncaughtExceptionHandler {
     @Override
     public void uncaughtException(Thread thread, Throwable failure) {
         StackTraceElement[] trace = failure.getStackTrace();
-        boolean ours = trace.length > 0 && trace[0].getClassName().startsWith("io.muster.");
+        String thrower = trace.length == 0 ? "" : trace[0].getClassName();
+        boolean ours = thrower.startsWith("io.muster.") && !thrower.startsWith("io.muster.shaded.");
         if (ours) {
             LOG.error("Uncaught exception in thread {}", thread.getName(), failure);
         } else {

@@ -22,7 +22,8 @@ final class TlsChannels implements Channels {
     TlsChannels(Identity identity) {
         this.identity = identity;
         try {
-            // The JDK's TLS: netty's native one keeps showing a certificate that has been replaced.
+            // The JDK's TLS. muster-netty omits Netty's native one, which keeps showing a certificate that has been
+            // replaced.
             credentials = NettySslContextChannelCredentials.create(
                     GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK)
                             .keyManager(identity.keyManager())
