@@ -23,6 +23,9 @@ public enum EarlierVersion {
     V0_4_0("6c4ffe969926cf4752586c91110f5c9c041755f1", 8),
     V0_5_0("13cd04c8791e6fe86df1dc3b9f54649b0aff8a3e", 8);
 
+    /** Where a release's {@code muster-embedded} is, below its distribution. */
+    static final String EMBEDDED_JAR = "muster-embedded.jar";
+
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final String NO_HISTORY = "the git history does not contain the earlier release";
     private static final int GIT_SECONDS = 60;
@@ -111,7 +114,7 @@ public enum EarlierVersion {
         }
     }
 
-    /** Builds only the distribution's directory, and returns it. The commit's checks ran when it was new. */
+    /** Builds only the distribution's directory and {@link #EMBEDDED_JAR}, and returns the directory. The commit's checks ran when it was new. */
     private Path build(Path source, Path log) throws IOException, InterruptedException {
         export(source, log);
         // No heap limit: it could be below an initial size in the inherited MAVEN_OPTS.
@@ -122,7 +125,7 @@ public enum EarlierVersion {
                 "-ntp",
                 "package",
                 "-pl",
-                "cli",
+                "cli,packaging/embedded",
                 "-am",
                 "-Dmaven.test.skip",
                 "-Denforcer.skip",
@@ -133,9 +136,12 @@ public enum EarlierVersion {
                 "-Dspotless.check.skip");
         require(run(BUILD_SECONDS, log, source, maven), log);
         try (Stream<Path> built = Files.list(source.resolve("cli/target"))) {
-            return built.filter(entry -> Files.isExecutable(entry.resolve("bin/muster")))
+            Path home = built.filter(entry -> Files.isExecutable(entry.resolve("bin/muster")))
                     .findFirst()
                     .orElseThrow(() -> new AssertionError("the build made no distribution; see " + log));
+            String jar = home.getFileName().toString().replace("muster", "muster-embedded") + ".jar";
+            Files.copy(source.resolve("packaging/embedded/target").resolve(jar), home.resolve(EMBEDDED_JAR));
+            return home;
         }
     }
 

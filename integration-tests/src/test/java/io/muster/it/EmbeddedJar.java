@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The jar of {@code muster-embedded} that this build has made, and the libraries that an application has beside it. Stateless. */
 final class EmbeddedJar {
@@ -24,9 +25,19 @@ final class EmbeddedJar {
         return path() + ":" + jarOf("embedded-testkit");
     }
 
+    /** The class path of the release that {@link EarlierVersion} has built in {@code home}. */
+    static String pathOfRelease(Path home) {
+        return home.resolve(EarlierVersion.EMBEDDED_JAR) + ":" + dependencies(home);
+    }
+
     /** Its dependencies and Logback, as a class path or module path. */
     static String dependencies() {
-        return Distribution.libraryFiles(".jar").stream()
+        return dependencies(Distribution.home());
+    }
+
+    private static String dependencies(Path home) {
+        return Stream.of(Distribution.classPath(home).split(":", -1))
+                .map(Path::of)
                 .filter(jar -> jar.getFileName().toString().matches(DEPENDENCIES_AND_LOGGER))
                 .map(Path::toString)
                 .collect(Collectors.joining(":"));
