@@ -142,7 +142,9 @@ public enum FaultKind {
     /** The leader's log is busy now and then, and rejects an append, most often a later piece of a decision. */
     BUSY_LOG,
     /** Now and then, the next piece of a decision waits for up to five seconds while other decisions pass. */
-    DELAYED_PIECE;
+    DELAYED_PIECE,
+    /** A broker restarts on a copy of its data directory that was taken while it ran, with or without its {@code log.dir}. */
+    OLDER_COPY;
 
     /** The name for people: "one way cut". */
     public String label() {

@@ -40,6 +40,7 @@ public final class Nemesis {
     private final AddressFaults addresses;
     private final QuorumFaults quorum;
     private final DiskFaults disks;
+    private final OlderCopyFault olderCopy;
     private final GenerationFaults generations;
     private final SiteFaults site;
     private final ReplicationFaults replication;
@@ -65,6 +66,7 @@ public final class Nemesis {
         this.addresses = new AddressFaults(cluster, random, victims, round);
         this.quorum = new QuorumFaults(cluster, random, victims, round);
         this.disks = new DiskFaults(cluster, random, victims, round);
+        this.olderCopy = new OlderCopyFault(cluster, random, victims, round);
         this.generations = new GenerationFaults(cluster, random, victims, round);
         this.site = new SiteFaults(cluster, random, victims, round);
         this.replication = new ReplicationFaults(cluster, random, victims, round);
@@ -187,6 +189,7 @@ public final class Nemesis {
             case MASS_ISOLATION -> links.isolateMany();
             case MISSING_PARTITION -> disks.loseFile();
             case UNSEEN_FILES -> disks.hideFiles();
+            case OLDER_COPY -> arm(kind, olderCopy::strike);
             case UNFLUSHED_WRITES -> disks.loseUnflushedWrites();
             case REFORMAT -> generations.reformat();
             case LOST_DATA_DISK -> disks.loseData();

@@ -329,6 +329,18 @@ public final class SimCluster {
                     settings.controller(own).withFormatLevel(level));
             node.voter = voter;
             voter.start();
+            reportUnnoticedCopies();
+        }
+    }
+
+    /** A simulated voter starts without the brokers' stamps, so it could not recognize these copies. */
+    private void reportUnnoticedCopies() {
+        for (int id : data().reportUnnoticedCopies()) {
+            trace(() -> "the operator reports the loss on broker " + id);
+            if (node(id).runs()) {
+                kill(id);
+                start(id);
+            }
         }
     }
 

@@ -118,6 +118,11 @@ public final class SimVoter implements LogListener {
         this.heartbeats = new Heartbeats(world.queue(), clock);
     }
 
+    /** The newest stamp that it knows of the broker's data directory. */
+    public long dataStamp(Broker broker) {
+        return unit.promises().dataStamps().of(broker);
+    }
+
     void start() {
         log.start(this);
         invariants.checkWhole(id(), log.image());

@@ -93,7 +93,9 @@ record Mix(
         features.removeAll(INCIDENTAL);
         random.longs(2).forEach(unused -> {}); // known seeds depend on the number of draws
         EnumSet<FaultKind> ofDecisions = EnumSet.of(FaultKind.BUSY_LOG, FaultKind.DELAYED_PIECE);
-        Set<FaultKind> faults = subset(EnumSet.complementOf(ofDecisions), random.nextDouble(0.1, 0.9), random);
+        EnumSet<FaultKind> drawnFirst = EnumSet.complementOf(ofDecisions);
+        drawnFirst.remove(FaultKind.OLDER_COPY);
+        Set<FaultKind> faults = subset(drawnFirst, random.nextDouble(0.1, 0.9), random);
         faults.addAll(required);
         Set<OperatorCommand> commands = subset(EnumSet.allOf(OperatorCommand.class), random.nextDouble(0.2, 1), random);
         if (features.contains(SimFeature.AUTOMATIC_IDS)) {
@@ -134,6 +136,9 @@ record Mix(
         faults.addAll(subset(ofDecisions, 0.4, random));
         if (random.nextInt(3) == 0) {
             features.add(SimFeature.OPTIONAL_SINGLETONS);
+        }
+        if (random.nextBoolean()) {
+            faults.add(FaultKind.OLDER_COPY);
         }
         return of(features, faults, commands).endingWith(incidents);
     }

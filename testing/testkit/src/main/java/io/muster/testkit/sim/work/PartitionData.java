@@ -94,6 +94,15 @@ final class PartitionData implements StoredPartition {
     }
 
     @Override
+    public Runnable backUp(int broker) {
+        long last = disk(broker).getOrDefault(file, 0L);
+        return () -> {
+            brokers.add(broker);
+            disk(broker).put(file, last);
+        };
+    }
+
+    @Override
     public void erase(int broker) {
         hidden.remove(broker);
         losing(broker);

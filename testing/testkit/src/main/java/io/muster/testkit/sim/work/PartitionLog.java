@@ -114,6 +114,12 @@ final class PartitionLog implements StoredPartition {
     }
 
     @Override
+    public Runnable backUp(int machine) {
+        List<Write> copy = new ArrayList<>(read(machine));
+        return () -> logs.put(machine, copy);
+    }
+
+    @Override
     public void erase(int machine) {
         hidden.remove(machine);
         lose(machine);

@@ -31,6 +31,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.IntPredicate;
@@ -69,6 +70,9 @@ public final class SimData {
     private final ReplicaFaults faults = new ReplicaFaults();
     /** The brokers of which a clone has started with another data id. */
     private final Set<Integer> cloned = new HashSet<>();
+
+    /** By broker, its last start before it got an older copy with the same data id. Only the controller can notice that. */
+    private final Map<Integer, Integer> restoredAfterStart = new TreeMap<>();
 
     public SimData(SimWorld world, Invariants invariants, SimFeatures features) {
         this.features = features;
@@ -171,7 +175,8 @@ public final class SimData {
                 ? new SimCreatedFiles(machine.disk().createdFiles())
                 : CreatedFiles.UNTRACKED;
         return new LocalData(
-                dataId(machine.id()), stored, declares, true, logId, machine.disk()::setDataLogId, created);
+                dataId(machine.id()), stored, declares, true, logId, machine.disk()::setDataLogId, created)
+                .withStamp(new SimDataStamp(machine.disk(), world.queue()));
     }
 
     /** Changes whenever the application's data may have lost writes. */
@@ -209,10 +214,52 @@ public final class SimData {
 
     /** Replaces the disk of a stopped broker with an empty one. */
     public void replaceDisk(int broker) {
+        eraseFiles(broker);
+        world.machine(broker).disk().replace();
+    }
+
+    private void eraseFiles(int broker) {
         all.values().forEach(stored -> stored.erase(broker));
         lostHistory.retain(broker, List.of());
         loseLogs(broker);
-        world.machine(broker).disk().replace();
+    }
+
+    /** Copies a broker's data directory, and returns the action that restores the copy while the broker is stopped. */
+    public Runnable copyDirectory(int broker) {
+        SimDisk disk = world.machine(broker).disk();
+        long stamp = disk.dataStamp();
+        Set<Map.Entry<Long, Integer>> created = Set.copyOf(disk.createdFiles());
+        List<Runnable> copies = all.values().stream()
+                .filter(stored -> stored.hasCopy(broker))
+                .map(stored -> stored.backUp(broker))
+                .toList();
+        return () -> {
+            eraseFiles(broker);
+            all.keySet().forEach(partition -> discards.merge(Map.entry(broker, partition), 1, Integer::sum));
+            copies.forEach(Runnable::run);
+            disk.createdFiles().clear();
+            disk.createdFiles().addAll(created);
+            disk.setDataStamp(stamp);
+        };
+    }
+
+    /** A stopped broker has lost data and kept its data id. The controller must notice that when its next process registers. */
+    public void awaitRegistration(int broker) {
+        restoredAfterStart.put(broker, world.machine(broker).disk().starts());
+    }
+
+    private boolean isUnnoticedCopy(Broker known) {
+        return known.startNumber() <= restoredAfterStart.getOrDefault(known.id(), -1);
+    }
+
+    /** Gives the brokers that await their registration on an older copy a new data id, as {@code reportLoss} does. They must restart. */
+    public List<Integer> reportUnnoticedCopies() {
+        List<Integer> unnoticed = restoredAfterStart.keySet().stream()
+                .filter(id -> invariants.image().broker(id).map(this::isUnnoticedCopy).orElse(true))
+                .toList();
+        unnoticed.forEach(id -> world.machine(id).disk().changeDataId());
+        restoredAfterStart.clear();
+        return unnoticed;
     }
 
     /** Deletes the replicated logs of a stopped machine. */
@@ -256,7 +303,7 @@ public final class SimData {
         Optional.ofNullable(logs.find(lost)).ifPresent(log -> log.discard(broker));
     }
 
-    /** How often the broker has deleted a corrupt copy of the partition. */
+    /** How often the broker has deleted a corrupt copy of the partition, or has had it replaced by an older one. */
     public int discards(int broker, Partition partition) {
         return discards.getOrDefault(Map.entry(broker, partition), 0);
     }
@@ -549,11 +596,12 @@ public final class SimData {
                 .isPresent();
     }
 
-    /** True if the image names a disk or a data id that the broker no longer has. */
+    /** True if the image names a disk, a data id or a version of its data that the broker no longer has. */
     private boolean hasLostDisk(MetadataImage image, int broker) {
         return image.broker(broker)
                 .filter(known ->
                         !known.directoryId().equals(world.machine(broker).disk().id())
+                                || isUnnoticedCopy(known)
                                 || (features.has(SimFeature.DATA_IDS)
                                         && !known.dataId().isEmpty()
                                         && !known.dataId().equals(dataId(broker))))

@@ -20,6 +20,9 @@ interface StoredPartition {
     /** A hidden file returns, unless the application has copied data in its place: then the operator keeps the newer one. */
     void show(int broker);
 
+    /** Copies the broker's file, and returns the action that puts the copy in its place. Needs {@link #hasCopy}. */
+    Runnable backUp(int broker);
+
     /** An operator deletes the file, hidden or not. */
     void erase(int broker);
 }

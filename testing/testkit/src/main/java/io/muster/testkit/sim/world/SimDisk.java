@@ -18,6 +18,7 @@ public final class SimDisk {
     private int starts;
     private int replacements;
     private int uncleanStops;
+    private long dataStamp;
     private OptionalLong dataLogId = OptionalLong.empty();
     private long durableLogId;
     private int held;
@@ -76,8 +77,23 @@ public final class SimDisk {
         files.clear();
         createdFiles.clear();
         unbind();
+        dataStamp = 0;
+        changeDataId();
+    }
+
+    /** The application's data counts as lost. */
+    public void changeDataId() {
         replacements++;
         uncleanStops = 0;
+    }
+
+    /** The stamp of the application's data; 0 if there is none. */
+    public long dataStamp() {
+        return dataStamp;
+    }
+
+    public void setDataStamp(long stamp) {
+        dataStamp = stamp;
     }
 
     /** The application has noticed that its data may lack writes. */

@@ -1,5 +1,6 @@
 package io.muster.testkit.sim.run;
 
+import io.muster.agent.core.base.DataStamp;
 import io.muster.agent.core.base.LocalData;
 import io.muster.controller.decide.Command;
 import io.muster.controller.decide.Decision;
@@ -19,6 +20,7 @@ import io.muster.testkit.sim.nemesis.FaultKind;
 import io.muster.testkit.sim.node.ClusterShape;
 import io.muster.testkit.sim.node.PlantedBugs;
 import io.muster.testkit.sim.work.SimFeature;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -207,6 +209,37 @@ class OracleSimulationTest {
                         return false;
                     }
                 });
+    }
+
+    @Test
+    void anOlderCopyOfALogIsNotRecognized() {
+        assertCaught("20: .* lacks the acknowledged write", mix(STORE, FaultKind.OLDER_COPY), registersWithoutStamp());
+    }
+
+    @Test
+    void anOlderCopyOfADurableStoreIsNotRecognized() {
+        assertCaught(
+                "16: a stale replica leads",
+                mix(Set.of(SimFeature.DURABLE, SimFeature.DATA_IDS, SimFeature.STORED_PARTITIONS), FaultKind.OLDER_COPY),
+                registersWithoutStamp());
+    }
+
+    /** The voters still get the stamps, so the fault strikes as usual. */
+    private static PlantedBugs registersWithoutStamp() {
+        return declarations(data -> data.withStamp(new DataStamp() {
+            private boolean isRegistered;
+
+            @Override
+            public OptionalLong value() {
+                return isRegistered ? data.stamp().value() : OptionalLong.empty();
+            }
+
+            @Override
+            public void registered() {
+                isRegistered = true;
+                data.stamp().registered();
+            }
+        }));
     }
 
     @Test
