@@ -53,7 +53,7 @@ class RestoredDataTest implements Workload {
     }
 
     @Test
-    void aMovedDiskLeadsAndARestoredOneWaitsForAnUncleanElectionEvenAfterTheVoterHasRestarted() throws IOException {
+    void aMovedDiskLeadsAndARestoredOneWaitsForAnUncleanElectionEvenAfterTheVoterHasRestarted() throws Exception {
         Muster voter = startVoter();
         Muster first = startBroker("disk");
         awaitLeader();
