@@ -145,7 +145,7 @@ Renew ==
     /\ request' = NoRequest
     /\ UNCHANGED <<log, sets, voters, controller, restore>>
 
-(* The protocol of Ownership.tla. *)
+(* A stored log may be of a release in which the controller renewed leases. "finalize" is the batch that raises it. *)
 RenewByController ==
     /\ ~IsFinalized(End) /\ ~IsWithdrawn(End) /\ ~expired /\ restore.lost = {}
     /\ Extend(Length(End), Has("grant", End))
@@ -183,7 +183,7 @@ Conclude ==
     /\ expired' = TRUE /\ reported' = NoReports
     /\ UNCHANGED <<log, sets, voters, legacy, broker, restore>>
 
-(* Below the format level, the controller decides in memory, and needs no withdrawal. *)
+(* That controller decides in memory, and needs no withdrawal. *)
 ConcludeAlone ==
     /\ ~IsFinalized(End) /\ ~Has("grant", End) /\ legacy = 0
     /\ expired' = TRUE

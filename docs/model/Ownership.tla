@@ -2,19 +2,21 @@
 (* Who may act for one partition, and until when: Muster's ownership protocol, small enough for TLC to visit every state.
    README.md says what is left out and why that loses nothing, or what it loses. Names in (round brackets) are classes.
 
+   The voters appear as one majority, which renews a lease until it has applied the withdrawal. Leases.tla has the single voters.
+
    Time: one Tick is one unit of real time; everything else takes none. A monotonic clock may run wrong by a rate that makes at
-   most Drift units in one lease or session. Only the worst case is kept: broker clocks are slow, so a lease holds for
-   Lease + Drift real units after the heartbeat was sent; the controller's is right. "A drift margin" is thus
-   Lease + Drift <= Session. Counters count down to or up to what matters and stop there, so time needs no horizon. *)
+   most Drift units in one lease. Only the worst case is kept: broker clocks are slow, so a lease holds for Lease + Drift real
+   units after its request was sent; the voters' clocks are right. "A drift margin" is thus Lease + Drift <= Promise.
+   Counters count down and stop at 0, so time needs no horizon. *)
 EXTENDS Naturals, Sequences, FiniteSets, TLC
 
 CONSTANTS
     Brokers, Controllers, NoOne,
-    Lease, Drift, Session,  \* broker.lease.ms, the drift margin and broker.session.timeout.ms, in units
+    Lease, Drift, Promise,  \* broker.lease.ms, the worst drift and the length of a promise, in units
     MaxOffset,              \* decisions in one history, the first image counted
     MaxTerm,                \* elections, the first counted
     MaxCrashes,             \* of brokers; each may start again
-    Transit,                \* TRUE: heartbeats and answers take time; FALSE: they take none, or are lost
+    Transit,                \* TRUE: lease requests and answers take time; FALSE: they take none, or are lost
     Voters,                 \* brokers whose process votes as well
     Forged,                 \* what may be forged of one living process, a subset of the kinds named at Forges; {}: nothing
     Bug                     \* "none", or the one rule that is switched off
@@ -25,10 +27,11 @@ VARIABLES
     flight,    \* the leading controller's batch under way, or NoBatch
     stray,     \* a batch that was under way when its controller was deposed and may still reach the log, or NoBatch
     usurped,   \* a batch of a deposed controller has changed an image
-    quiet,     \* the leading controller's roster (Roster, BrokerTrack): units since the heartbeat that it answered last, or since
-               \* its clocks started; this is lastContactNs and leaseEndNs in one. Off when the broker is not watched
-    owed,      \*   ... the offset that the broker's image must reach before it gets a lease (requiredOffset); 0 when reached
-    withheld,  \*   ... brokers that get no further lease until what they have to release is granted to others
+    watched,   \* the brokers for which the leading controller has a deadline (BrokerTracks)
+    withdrawn, \* the brokers whose lease the log has withdrawn (Leases); such a batch has no offset here, because no broker reads it
+    refused,   \*   ... and a majority of the voters has applied that
+    promise,   \* units until the last promise to the broker ends (Promises)
+    owed,      \* the lowest offset that a majority can name in a renewal: that of the end of the last withdrawal; 0 when reached
     up,        \* the broker's process runs
     start,     \* the number of its process: its incarnation
     applied,   \* the offset of the broker's own image; 0 while it is down
@@ -36,12 +39,12 @@ VARIABLES
     from,      \* offset from which leadership under this lease may be acted on (usableFromOffset); 0 when reached
     closing,   \* its guard was closed by the image, and an action that began before is still running (OwnershipHandle)
     overdue,   \* units left of the last lease that covers such an action, once the release timeout has passed; else 0
-    message,   \* the broker's newest heartbeat on its way or waiting at a controller, or the answer on its way back; or Nothing
+    message,   \* the broker's newest lease request on its way, or the answers on their way back; or Nothing
     acks,      \* <<broker, leader epoch>>: "released", on its way or delivered; may be heard any number of times
     session,   \* what the leading controller saw of the registered process's session: "none" yet, "open", "ended" by the peer
     forger     \* whose signs are forged and how, all the time; or Nothing
 
-roster == <<quiet, owed, withheld>>
+roster == <<watched, withdrawn, refused, promise, owed>>
 process == <<up, start, applied, lease, from, closing, overdue>>
 vars == <<log, term, flight, stray, usurped, roster, process, message, acks, session, forger>>
 
@@ -52,10 +55,7 @@ Nothing == NoOne
 LongestLease == Lease + Drift
 
 Max(a, b) == IF a > b THEN a ELSE b
-Min(a, b) == IF a < b THEN a ELSE b
 Less(n) == IF n > 0 THEN n - 1 ELSE 0
-Long == Max(Session, LongestLease)
-Off == Long + 1
 
 Offset == Len(log)
 Image == log[Offset]
@@ -75,9 +75,9 @@ Init ==
                      number |-> [x \in Brokers |-> 1]] >>
     /\ term = [c \in Controllers |-> IF c = CHOOSE x \in Controllers : TRUE THEN 1 ELSE 0]
     /\ flight = NoBatch /\ stray = NoBatch /\ usurped = FALSE
-    /\ quiet = [b \in Brokers |-> 0]
+    /\ watched = Brokers /\ withdrawn = {} /\ refused = {}
+    /\ promise = [b \in Brokers |-> 0]
     /\ owed = [b \in Brokers |-> 0]
-    /\ withheld = {}
     /\ up = [b \in Brokers |-> TRUE]
     /\ start = [b \in Brokers |-> 1]
     /\ applied = [b \in Brokers |-> 1]
@@ -94,26 +94,22 @@ Init ==
 -------------------------------------------------------------------------------
 (* The log. Raft itself is taken as given: one leader in each term, and only the leader of the newest term commits. *)
 
-(* Fenced brokers that hold nothing up need no clock. *)
-IsWatched(b, image) == b \in image.live \/ b = image.releasing
-
-(* The batch at the next offset is applied: the leading controller's roster follows (Roster.follow). *)
-Take(image) ==
-    LET next == Offset + 1
-        anew(b) == image.number[b] # Image.number[b]
-        fencedNow(b) == b \in Image.live /\ b \notin image.live
-        settled(b) == b \in withheld /\ image.releasing # b
+(* The batch at the next offset is committed. A fence withdraws the lease, and unfencing ends the withdrawal (Leases.follow). *)
+Commits(image) ==
+    LET unfenced == image.live \ Image.live
     IN /\ log' = Trim(log \o <<image>>, applied)
-       /\ quiet' = [b \in Brokers |->
-              IF ~IsWatched(b, image) THEN Off
-              ELSE IF quiet[b] # Off THEN quiet[b]
-              ELSE IF Bug = "UnfencedWithoutClock" THEN Off ELSE 0]
-       /\ owed' = [b \in Brokers |->
-              IF up[b] /\ (anew(b) \/ fencedNow(b)) THEN next ELSE owed[b]]
-       /\ withheld' = {b \in withheld : ~settled(b) /\ ~anew(b)}
+       /\ withdrawn' = (withdrawn \cup (Brokers \ image.live)) \ unfenced
+       /\ refused' = refused \ unfenced
+       /\ owed' = [b \in Brokers |-> IF up[b] /\ b \in unfenced THEN Offset + 1 ELSE owed[b]]
+       /\ promise' = promise
        (* What can match nothing any more is forgotten: a stray batch for this offset, acks of an older leader epoch. *)
        /\ stray' = NoBatch
        /\ acks' = {a \in acks : a[2] = image.epoch}
+
+(* ... and the leading controller follows it (BrokerTracks.follow). *)
+Take(image) ==
+    /\ Commits(image)
+    /\ watched' = IF Bug = "UnfencedWithoutClock" THEN watched \cap image.live ELSE image.live
 
 -------------------------------------------------------------------------------
 (* Decisions: functions of the newest image, as in the package decide. Placement is free: whoever is live may be next. *)
@@ -160,8 +156,14 @@ IsProvedGone(b) ==
        /\ HasSentFin(b) \/ Bug \in {"RefusalIsProof", "ResetIsProof"}
        /\ b \in Voters => HasHungUp(b) \/ Bug = "RaftNotAsked"
 
-(* A decision. A verdict takes time to be committed, and from the verdict on its broker gets no lease. Any other decision rests on
-   what nothing can change before it is committed (an ack, a lease that is over and is not renewed), so it is committed at once. *)
+(* The voters have reported that their promises under the current withdrawal have ended (ExpiredLease). *)
+IsLeaseOver(b) ==
+    /\ b \in withdrawn
+    /\ \/ promise[b] = 0 /\ (b \in refused \/ Bug = "ReportedBeforeWithdrawal")
+       \/ Bug = "PredecessorForgotten" /\ Newest > 1
+
+(* A decision. A verdict takes time to be committed, and no later decision overtakes it. Any other decision rests on what nothing
+   can change before it is committed (an ack, a lease that is over and withdrawn), so it is committed at once. *)
 Decide(images) ==
     /\ flight = NoBatch
     /\ Offset < MaxOffset
@@ -174,10 +176,11 @@ Condemn(b, images) ==
     /\ \E image \in images : flight' = [image |-> image, base |-> Offset, condemned |-> b]
     /\ UNCHANGED <<log, term, stray, usurped, roster, process, message, acks>>
 
-(* Judge + FenceBroker(SESSION_TIMEOUT). *)
+(* FailureScan + FenceBroker(SESSION_TIMEOUT). *)
 FenceSilent(b) ==
     /\ b \in Image.live
-    /\ quiet[b] # Off /\ quiet[b] >= Session
+    /\ b \in watched
+    /\ IsLeaseOver(b) \/ Bug = "FencedBeforeLeaseOver"
     /\ Condemn(b, IF Bug = "FencedKeepsWork"
                   THEN {Fenced(Image, b)} ELSE Lost(Fenced(Image, b), b))
 
@@ -207,14 +210,13 @@ Released(b) ==
 (* ReleaseDeadlines + LeaseOver: only while the lease cannot be renewed. *)
 LeaseOver(b) ==
     /\ Image.releasing = b
-    /\ b \notin Image.live \/ b \in withheld
-    /\ quiet[b] >= LongestLease \/ Bug = "GrantBeforeLeaseOver"
+    /\ IsLeaseOver(b) \/ Bug = "GrantBeforeLeaseOver"
     /\ Decide(GrantedOn(Image, b))
 
-(* UnfenceBroker: it has applied what it must. What nobody leads is granted in the same batch. *)
+(* UnfenceBroker, however old the broker's image is. What nobody leads is granted in the same batch. *)
 Unfence(b) ==
     /\ b \notin Image.live
-    /\ ~IsGone(b) /\ owed[b] = 0
+    /\ ~IsGone(b)
     /\ LET image == [Image EXCEPT !.live = @ \cup {b}]
        IN Decide(IF Image.lead = NoOne /\ Image.releasing = NoOne THEN GrantedOn(image, NoOne) ELSE {image})
 
@@ -228,12 +230,19 @@ Register(b, n) ==
     /\ (b \notin Image.live /\ Image.releasing # b) \/ Bug = "DirectoryTakesOver"
     /\ Decide(Lost([Fenced(Image, b) EXCEPT !.number[b] = n], b))
 
-(* ReleaseDeadlines: no ack in time, and the broker's lease has ended, or its version does not enforce the release timeout. The
-   model allows it at any time. *)
-Withhold(b) ==
-    /\ Image.releasing = b /\ b \in Image.live /\ b \notin withheld
-    /\ withheld' = withheld \cup {b}
-    /\ UNCHANGED <<log, term, flight, stray, usurped, quiet, owed, process, message, acks>>
+(* WithdrawLeases, for silence or a missed revoke. The model allows it at any time, for a broker that has something to lose. *)
+Withdraw(b) ==
+    /\ b \in {Image.lead, Image.releasing} \ withdrawn /\ flight = NoBatch
+    /\ withdrawn' = withdrawn \cup {b}
+    /\ UNCHANGED <<log, term, flight, stray, usurped, watched, refused, promise, owed, process, message, acks>>
+
+(* WithdrawLeases(RESTORED). *)
+Restore(b) ==
+    /\ b \in withdrawn \cap Image.live
+    /\ flight = NoBatch \/ Bug = "CondemnedIsRenewed"
+    /\ withdrawn' = withdrawn \ {b} /\ refused' = refused \ {b}
+    /\ owed' = [owed EXCEPT ![b] = IF up[b] /\ applied[b] < Offset THEN Offset ELSE 0]
+    /\ UNCHANGED <<log, term, flight, stray, usurped, watched, promise, process, message, acks>>
 
 Commit ==
     /\ flight # NoBatch
@@ -241,26 +250,17 @@ Commit ==
     /\ flight' = NoBatch
     /\ UNCHANGED <<term, usurped, process, message>>
 
-(* Another voter is elected, has applied everything, and is active (Liveness.activate): every clock starts now, what the
-   predecessor granted is over within a session, and a fenced broker is not unfenced before it has caught up. The
-   predecessor never notices, which is the worst case. Its batch under way was replicated to the new one, or it is lost, or it
-   is still on its way. *)
+(* Another voter is elected, has applied everything, and is active (Liveness.activate). The predecessor never notices, which is
+   the worst case. Its batch under way was replicated to the new one, or it is lost, or it is still on its way. *)
 Elect(c) ==
     /\ Newest < MaxTerm
     /\ term[c] # Newest
     /\ term' = [term EXCEPT ![c] = Newest + 1]
-    /\ \/ flight = NoBatch /\ log' = log /\ stray' = stray
-       \/ flight # NoBatch /\ log' = Trim(log \o <<flight.image>>, applied) /\ stray' = stray
-       \/ flight # NoBatch /\ log' = log /\ stray' = flight
+    /\ \/ flight # NoBatch /\ Commits(flight.image)
+       \/ /\ stray' = IF flight = NoBatch THEN stray ELSE flight
+          /\ UNCHANGED <<log, withdrawn, refused, promise, owed, acks>>
     /\ flight' = NoBatch
-    /\ LET image == log'[Len(log')]
-       IN /\ quiet' = [b \in Brokers |->
-                 IF ~IsWatched(b, image) THEN Off
-                 ELSE IF Bug = (IF b \in image.live THEN "ClocksGoOn" ELSE "PredecessorForgotten") THEN Long ELSE 0]
-          /\ acks' = {a \in acks : a[2] = image.epoch}
-    /\ owed' = [b \in Brokers |->
-           IF up[b] /\ applied[b] < Len(log') /\ b \notin log'[Len(log')].live THEN Len(log') ELSE 0]
-    /\ withheld' = {}
+    /\ watched' = log'[Len(log')].live
     /\ UNCHANGED <<usurped, process, message>>
 
 (* A deposed controller's batch reaches the log in a later term: it does not count (Replica). *)
@@ -273,61 +273,53 @@ StrayArrives ==
     /\ UNCHANGED <<term, process, message>>
 
 -------------------------------------------------------------------------------
-(* Heartbeats and leases. *)
+(* Leases. No controller takes part in a renewal. *)
 
 Own(b) == log[applied[b]]
 IsRegistered(b) == up[b] /\ Own(b).number[b] = start[b]
 
-(* The leading controller may grant b a lease (Renewals.confirm). From a verdict on it does not. *)
-IsEligible(b) ==
-    /\ b \in Image.live /\ ~IsGone(b)
-    /\ flight # NoBatch => flight.condemned # b \/ Bug = "CondemnedIsRenewed"
-    /\ b \notin withheld
-    /\ owed[b] = 0
+(* A majority applies the withdrawal, at any time after its commit. *)
+Refuse(b) ==
+    /\ b \in withdrawn \ refused
+    /\ refused' = refused \cup {b}
+    /\ UNCHANGED <<log, term, flight, stray, usurped, watched, withdrawn, promise, owed, process, message, acks>>
 
-(* A heartbeat is answered only when it is confirmed (Appends): an entry that this controller handed in after the arrival was
-   applied in its own term. Such an entry there is if, and only if, at some moment after the arrival the controller still leads the
-   newest term; that moment is the step in which this is asked. *)
-IsConfirmed(t) == t = Newest
+(* A majority answers a request (Promises). *)
+Promised(b) ==
+    /\ b \notin refused \/ Bug = "RenewedAfterWithdrawal"
+    /\ promise' = [promise EXCEPT ![b] = Promise]
+    /\ UNCHANGED <<watched, withdrawn, refused, owed>>
 
-(* The answer to a heartbeat of which `left` units of lease are left, given in term t. *)
-Granted(b, t, left) ==
-    IF IsConfirmed(t)
-    THEN /\ IsEligible(b)
-         /\ quiet' = [quiet EXCEPT ![b] = Min(@, LongestLease - left)]
-    ELSE /\ Bug = "AnsweredUnconfirmed"
-         /\ quiet' = quiet
-
-(* The lease counts from when the heartbeat was sent. It goes on, or a new one begins, which may be used only with an image as
-   new as the grantor's (LeaseKeeper). That also covers a suspended ownership that resumes: its guard opens by the same rule. *)
+(* The lease counts from when the request was sent. It goes on, or a new one begins, which may be used only with an image as
+   new as the voters' (LeaseKeeper). That also covers a suspended ownership that resumes: its guard opens by the same rule. *)
 Extended(b, left, offset) ==
     /\ lease' = [lease EXCEPT ![b] = Max(@, IF Bug = "LeaseCountsFromAnswer" THEN LongestLease ELSE left)]
     /\ from' = IF lease[b] > 0 \/ Bug = "ResumedWithOldImage" THEN from
                ELSE [from EXCEPT ![b] = IF offset > applied[b] THEN offset ELSE 0]
 
-(* Without transit: sent, confirmed, answered and received at once. *)
-RoundTrip(b, c) ==
+(* Without transit: sent, answered and received at once. *)
+RoundTrip(b) ==
     /\ ~Transit
-    /\ IsRegistered(b) /\ term[c] # 0
-    /\ Granted(b, term[c], LongestLease)
-    /\ Extended(b, LongestLease, Offset)
-    /\ UNCHANGED <<log, term, flight, stray, usurped, owed, withheld, up, start, applied, closing, overdue, message, acks>>
+    /\ IsRegistered(b)
+    /\ Promised(b)
+    /\ Extended(b, LongestLease, owed[b])
+    /\ UNCHANGED <<log, term, flight, stray, usurped, up, start, applied, closing, overdue, message, acks>>
 
-(* With transit: to whoever says that it leads. What was on its way before belongs to an older heartbeat and is lost. *)
-Send(b, c) ==
+(* With transit. What was on its way before belongs to an older request and is lost. *)
+Send(b) ==
     /\ Transit
-    /\ IsRegistered(b) /\ term[c] # 0
-    /\ message' = [message EXCEPT ![b] = [at |-> term[c], left |-> LongestLease, from |-> 0]]
+    /\ IsRegistered(b)
+    /\ message' = [message EXCEPT ![b] = [answered |-> FALSE, left |-> LongestLease, from |-> 0]]
     /\ UNCHANGED <<log, term, flight, stray, usurped, roster, process, acks>>
 
 Answer(b) ==
-    /\ message[b] # Nothing /\ message[b].at # 0
-    /\ Granted(b, message[b].at, message[b].left)
-    /\ message' = [message EXCEPT ![b].at = 0, ![b].from = IF applied[b] < Offset THEN Offset ELSE 0]
-    /\ UNCHANGED <<log, term, flight, stray, usurped, owed, withheld, process, acks>>
+    /\ message[b] # Nothing /\ ~message[b].answered
+    /\ Promised(b)
+    /\ message' = [message EXCEPT ![b].answered = TRUE, ![b].from = owed[b]]
+    /\ UNCHANGED <<log, term, flight, stray, usurped, process, acks>>
 
 Receive(b) ==
-    /\ message[b] # Nothing /\ message[b].at = 0
+    /\ message[b] # Nothing /\ message[b].answered
     /\ Extended(b, message[b].left, message[b].from)
     /\ message' = [message EXCEPT ![b] = Nothing]
     /\ UNCHANGED <<log, term, flight, stray, usurped, roster, up, start, applied, closing, overdue, acks>>
@@ -353,7 +345,7 @@ Apply(b) ==
        /\ owed' = [owed EXCEPT ![b] = IF @ > next THEN @ ELSE 0]
        /\ \E running \in IF lost THEN BOOLEAN ELSE {closing[b]} : closing' = [closing EXCEPT ![b] = running]
        /\ log' = Trim(log, applied')
-       /\ UNCHANGED <<term, flight, stray, usurped, quiet, withheld, up, start, lease, overdue, message, acks>>
+       /\ UNCHANGED <<term, flight, stray, usurped, watched, withdrawn, refused, promise, up, start, lease, overdue, message, acks>>
 
 (* The last guarded action ends. *)
 Drain(b) ==
@@ -390,7 +382,7 @@ Crash(b) ==
     /\ overdue' = [overdue EXCEPT ![b] = 0]
     /\ owed' = [owed EXCEPT ![b] = 0]
     /\ message' = [message EXCEPT ![b] = Nothing]
-    /\ UNCHANGED <<log, term, flight, stray, usurped, quiet, withheld, start, acks>>
+    /\ UNCHANGED <<log, term, flight, stray, usurped, watched, withdrawn, refused, promise, start, acks>>
 
 (* A new process. An image older than its registration shows it nothing to act on, so it may as well begin with the newest. *)
 Restart(b) ==
@@ -407,8 +399,8 @@ Tick ==
     /\ from' = [b \in Brokers |-> IF lease[b] > 1 THEN from[b] ELSE 0]
     /\ message' = [b \in Brokers |->
            IF message[b] = Nothing \/ message[b].left = 1 THEN Nothing ELSE [message[b] EXCEPT !.left = @ - 1]]
-    /\ quiet' = [b \in Brokers |-> IF quiet[b] < Long THEN quiet[b] + 1 ELSE quiet[b]]
-    /\ UNCHANGED <<log, term, flight, stray, usurped, owed, withheld, up, start, applied, acks>>
+    /\ promise' = [b \in Brokers |-> Less(promise[b])]
+    /\ UNCHANGED <<log, term, flight, stray, usurped, watched, withdrawn, refused, owed, up, start, applied, acks>>
 
 (* Sessions, where signs may be forged. A registered process opens one; its end, or a device, ends it; another controller and
    another process have none yet. *)
@@ -432,10 +424,9 @@ Step ==
     \/ \E c \in Controllers : Elect(c)
     \/ \E b \in Brokers :
            \/ FenceSilent(b) \/ FenceGone(b) \/ FenceActing(b) \/ Unfence(b)
-           \/ Revoke(b) \/ Released(b) \/ LeaseOver(b) \/ Withhold(b)
+           \/ Revoke(b) \/ Released(b) \/ LeaseOver(b) \/ Withdraw(b) \/ Restore(b)
            \/ \E n \in 0..(MaxCrashes + 1) : Register(b, n)
-           \/ \E c \in Controllers : RoundTrip(b, c) \/ Send(b, c)
-           \/ Answer(b) \/ Receive(b)
+           \/ Refuse(b) \/ RoundTrip(b) \/ Send(b) \/ Answer(b) \/ Receive(b)
            \/ Apply(b) \/ Drain(b) \/ TimeOut(b) \/ Ack(b) \/ Crash(b) \/ Restart(b)
 
 Next ==
@@ -472,7 +463,7 @@ FencedLeadsNothing ==
     /\ Image.lead # NoOne => Image.releasing = NoOne
 
 (* 7 *)
-EveryLiveBrokerHasADeadline == \A b \in Image.live : quiet[b] # Off
+EveryLiveBrokerHasADeadline == Image.live \subseteq watched
 
 -------------------------------------------------------------------------------
 (* What must be possible, said as what never happens: TLC has to find each of these violated, or the model is vacuous. *)
@@ -490,10 +481,8 @@ NeverOutlasted == [][ ~ \E b \in Brokers : overdue[b] = 1 /\ overdue'[b] = 0 /\ 
 NeverGrantedBySecond ==
     [][ ~ (Newest > 1 /\ term' = term /\ Image.lead # NoOne /\ log'[Len(log')].lead \notin {Image.lead, NoOne}) ]_log
 
-(* The second controller renews a lease that the first one granted, and that holds still. *)
-NeverRenewedByBoth ==
-    [][ ~ (Newest > 1 /\ \E b \in Brokers : /\ lease[b] > 0 /\ lease[b] < LongestLease - quiet[b]
-                                           /\ lease'[b] > lease[b]) ]_lease
+(* Voters that lag renew a lease after its withdrawal was committed. *)
+NeverRenewedWhileWithdrawn == [][ ~ \E b \in withdrawn : lease'[b] > lease[b] ]_lease
 
 (* A broker was paused, and another owns what it still believes to lead. *)
 NeverOvertaken ==
@@ -502,14 +491,14 @@ NeverOvertaken ==
 (* A new process of a broker owns. *)
 NeverOwnedAfterRestart == \A b \in Brokers : start[b] > 1 => ~Owns(b)
 
-(* A broker is fenced before its session is over, because its process is gone. *)
+(* A broker is fenced before its lease is over, because its process is gone. *)
 NeverProvedGone ==
-    [][ ~ \E b \in Brokers : flight' # flight /\ flight' # NoBatch /\ flight'.condemned = b /\ quiet[b] < Session ]_flight
+    [][ ~ \E b \in Brokers : flight' # flight /\ flight' # NoBatch /\ flight'.condemned = b /\ promise[b] > 0 ]_flight
 
 (* ... by a controller with which it never had a session. *)
 NeverProvedGoneByTheNext ==
     [][ ~ \E b \in Brokers : /\ flight' # flight /\ flight' # NoBatch /\ flight'.condemned = b
-                             /\ quiet[b] < Session /\ session[b] = "none" /\ Newest > 1 /\ ~up[b] ]_flight
+                             /\ promise[b] > 0 /\ session[b] = "none" /\ Newest > 1 /\ ~up[b] ]_flight
 
 (* A deposed controller's batch reaches the log. *)
 NeverStray == stray = NoBatch

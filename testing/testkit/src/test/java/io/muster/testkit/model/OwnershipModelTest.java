@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class OwnershipModelTest {
     /** Longer histories of fewer brokers, and time in which a lease can be half over. */
     private static final Map<String, String> DEEPER =
-            Map.of("Brokers", "{b1, b2}", "MaxOffset", "4", "Drift", "1", "Session", "2");
+            Map.of("Brokers", "{b1, b2}", "MaxOffset", "4", "Drift", "1", "Promise", "2");
 
     private final ModelChecker checker = new ModelChecker();
 
@@ -37,23 +37,6 @@ class OwnershipModelTest {
         holds("Refusals.cfg", 169_000);
     }
 
-    @Test
-    void noControllerGrantsUnderALeaseOfAnyBeforeItWhateverTheirSessionTimeouts() throws Exception {
-        holds("Timeouts.cfg", 6000);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"WaitsItsOwnTimeout", "LoweredAtOnce", "LoweredByAge", "GrantedBeforeNoted", "ShorterCountsAtOnce"})
-    void findsWhatTheNoteOfTheLongestTimeoutIsThereFor(String bug) throws Exception {
-        violates(bug, "Timeouts.cfg", Map.of("Bug", '"' + bug + '"'), "INVARIANT OneValidOwner", "OneValidOwner");
-    }
-
-    @ParameterizedTest
-    @CsvSource({"NeverGrantedByTheThird", "NeverLowered"})
-    void theNoteOfTheLongestTimeoutIsNotVacuous(String never) throws Exception {
-        violates(never, "Timeouts.cfg", Map.of(), "INVARIANT " + never, never);
-    }
-
     private void holds(String config, long fewestStates) throws Exception {
         ModelChecker.Result result = checker.check(config, config, Map.of(), "");
         System.out.printf(
@@ -64,9 +47,10 @@ class OwnershipModelTest {
 
     @ParameterizedTest
     @CsvSource({
-        "AnsweredUnconfirmed, Ownership.cfg, OneValidOwner",
+        "RenewedAfterWithdrawal, Ownership.cfg, OneValidOwner",
+        "ReportedBeforeWithdrawal, Ownership.cfg, OneValidOwner",
         "GrantBeforeLeaseOver, Ownership.cfg, OneValidOwner",
-        "ClocksGoOn, Ownership.cfg, OneValidOwner",
+        "FencedBeforeLeaseOver, Ownership.cfg, OneValidOwner",
         "PredecessorForgotten, Ownership.cfg, OneValidOwner",
         "DeposedBatchCounts, Ownership.cfg, OneControllerActsPerTerm",
         "BrokenStreamIsProof, Ownership.cfg, OneValidOwner",
@@ -92,7 +76,7 @@ class OwnershipModelTest {
     }
 
     @Test
-    void findsALeaseThatIsNotShorterThanTheSessionByTheMargin() throws Exception {
+    void findsALeaseThatIsNotShorterThanThePromiseByTheMargin() throws Exception {
         violates("Margin", "Ownership.cfg", Map.of("Drift", "1"), "INVARIANT OneValidOwner", "OneValidOwner");
     }
 
@@ -101,7 +85,7 @@ class OwnershipModelTest {
         "NeverHandedOver, PROPERTY",
         "NeverOutlasted, PROPERTY",
         "NeverGrantedBySecond, PROPERTY",
-        "NeverRenewedByBoth, PROPERTY",
+        "NeverRenewedWhileWithdrawn, PROPERTY",
         "NeverOvertaken, INVARIANT",
         "NeverStray, INVARIANT",
     })
