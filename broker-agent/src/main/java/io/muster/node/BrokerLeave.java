@@ -10,9 +10,7 @@ import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.OperationState;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.MetadataImage;
-import io.muster.metadata.record.Feature;
 import io.muster.rpc.v1.ChangeOptions;
-import io.muster.rpc.v1.DescribeFeaturesRequest;
 import io.muster.rpc.v1.ListBrokersRequest;
 import io.muster.rpc.v1.ListOperationsRequest;
 import io.muster.rpc.v1.OperationInfo;
@@ -136,11 +134,9 @@ final class BrokerLeave implements AutoCloseable {
         return true;
     }
 
-    /** Asks for the format level first: an excerpt lacks it, and a controller of an earlier release would remove the broker permanently. */
+    
     private void start(BoundedAdmin controller) {
-        Feature.OWN_LEAVE.require(controller
-                .ask(client -> client.describeFeatures(DescribeFeaturesRequest.getDefaultInstance()))
-                .getFormatLevel());
+        
         StartOperationRequest request = StartOperationRequest.newBuilder()
                 .setKind(OperationKind.DECOMMISSION)
                 .addBrokers(nodeId)

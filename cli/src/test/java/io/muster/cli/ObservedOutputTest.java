@@ -8,34 +8,9 @@ import io.muster.rpc.v1.PartitionInfo;
 import io.muster.rpc.v1.PartitionStatus;
 import io.muster.rpc.v1.ReplicaStatus.State;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Unless a test adds an observed status, the controller replies like one of an earlier release. */
 class ObservedOutputTest extends ControllerCommandTest {
-    @ParameterizedTest
-    @ValueSource(strings = {"unserved", "failing", "under-replicated"})
-    void anIgnoredFilterIsAnError(String filter) {
-        Outcome outcome = muster("partitions list --" + filter);
-
-        assertThat(outcome.out()).isEmpty();
-        assertThat(outcome.err()).contains("cannot list " + filter + " partitions");
-        assertThat(outcome.code()).isEqualTo(1);
-    }
-
-    @Test
-    void anEarlierControllerStillListsUnderReplicatedPartitionsOfReplicatedResources() {
-        controller.partitions.add(
-                PartitionInfo.newBuilder().setResource("stream").setMinReady(2).build());
-
-        assertThat(muster("partitions list --under-replicated -o name").out()).isEqualTo("stream/0\n");
-    }
-
-    @Test
-    void aMissingStatusIsNeitherServedNorZero() {
-        assertThat(muster("partitions list").out()).contains("unknown").doesNotContain("served");
-        assertThat(muster("resources list").out()).containsPattern("whole( +\\d+){4} +- +- +durable");
-    }
 
     @Test
     void aPartitionShowsItsErrorsAndProgressOnOneLine() {

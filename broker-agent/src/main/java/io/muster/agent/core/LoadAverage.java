@@ -19,7 +19,7 @@ public final class LoadAverage {
     private long reportNs;
 
     private int reported = NONE;
-    private boolean wasFine;
+    
     private boolean mustRepeat;
 
     /** An owner that has just begun is not yet as busy as it will be, so the first report waits for one interval. */
@@ -45,31 +45,24 @@ public final class LoadAverage {
         mustRepeat = true;
     }
 
-    /**
-     * The step that the caller must report now, if any.
-     *
-     * @param isFine whether the format level has more than the coarse steps
-     */
-    public OptionalInt takeReport(boolean isFine, long nowNs) {
-        int step = nowNs < reportNs ? NONE : step(isFine);
-        if (step == NONE || (step == reported && !mustRepeat && isFine == wasFine)) {
+    /** The step that the caller must report now, if any. */
+    public OptionalInt takeReport(long nowNs) {
+        int step = nowNs < reportNs ? NONE : step();
+        if (step == NONE || (step == reported && !mustRepeat )) {
             return OptionalInt.empty();
         }
         reported = step;
-        wasFine = isFine;
+        
         mustRepeat = false;
         reportNs = nowNs + intervalNs;
         return OptionalInt.of(step);
     }
 
-    private int step(boolean isFine) {
+    private int step() {
         double load = average * LoadSteps.NORMAL;
-        boolean isFirst = reported == NONE || isFine != wasFine;
-        if (!isFine) {
-            return LoadSteps.nextCoarse(isFirst ? LoadSteps.NORMAL : reported, load);
-        }
+        
         // Otherwise the hysteresis could keep a partition that reports exactly 1 from becoming normal again.
         boolean isNormal = newest == 1 && LoadSteps.nearest(load) == LoadSteps.NORMAL;
-        return isFirst || isNormal ? LoadSteps.nearest(load) : LoadSteps.next(reported, load);
+        return reported == NONE || isNormal ? LoadSteps.nearest(load) : LoadSteps.next(reported, load);
     }
 }

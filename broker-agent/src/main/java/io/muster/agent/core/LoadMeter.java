@@ -5,7 +5,6 @@ import io.muster.agent.core.base.Nanos;
 import io.muster.agent.core.port.OwnershipHandle;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.resource.LoadSteps;
-import io.muster.metadata.record.Feature;
 import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.LoadReport;
 import java.math.BigDecimal;
@@ -56,7 +55,7 @@ final class LoadMeter {
     }
 
     /** Takes a sample, and adds what is to be told. */
-    void fill(Heartbeat.Builder heartbeat, int formatLevel, long nowNs) {
+    void fill(Heartbeat.Builder heartbeat,  long nowNs) {
         for (OwnershipHandle ownership = added.poll(); ownership != null; ownership = added.poll()) {
             averages.putIfAbsent(ownership, new LoadAverage(ownership.takeLoad(), intervalNs, nowNs));
         }
@@ -69,7 +68,7 @@ final class LoadMeter {
             LoadAverage average = entry.getValue();
             average.sample(entry.getKey().takeLoad());
             OptionalInt step =
-                    room > 0 ? average.takeReport(Feature.FINE_LOADS.isIn(formatLevel), nowNs) : OptionalInt.empty();
+                    room > 0 ? average.takeReport( nowNs) : OptionalInt.empty();
             if (step.isPresent()) {
                 room--;
                 changed.computeIfAbsent(step.getAsInt(), each -> new ArrayList<>())

@@ -16,7 +16,6 @@ import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.broker.HandledResources;
-import io.muster.metadata.record.Feature;
 import io.muster.routes.Routes;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -88,7 +87,7 @@ final class ReplicatedReplicas {
         replication.awaitsFirstWrite(state != null
                 && !state.isWritten()
                 && !replica.target().unconfirmed()
-                && Feature.MISSING_FILES.isIn(host.image().formatLevel()));
+                );
         if (replica.isAssigned()) {
             all.add(replica);
         } else {
@@ -117,12 +116,12 @@ final class ReplicatedReplicas {
         }
     }
 
-    /** The partitions that have a replica on a broker whose process, state, workload or endpoints the batch has changed; all at a new format level. */
+    /** The partitions that have a replica on a broker whose process, state, workload or endpoints the batch has changed. */
     List<PartitionState> indirectlyChanged(Applied applied) {
         if (all.isEmpty()) {
             return List.of();
         }
-        boolean isNewLevel = applied.before().formatLevel() != applied.after().formatLevel();
+        
         Set<Integer> changed = new HashSet<>();
         for (ImageDelta.BrokerChange change : applied.delta().brokers()) {
             Broker was = change.before();
@@ -136,12 +135,12 @@ final class ReplicatedReplicas {
                 changed.add(is.id());
             }
         }
-        return changed.isEmpty() && !isNewLevel
+        return changed.isEmpty() 
                 ? List.of()
                 : all.stream()
                         .flatMap(replica -> stateOf(replica, applied.after()).stream())
                         .filter(state ->
-                                isNewLevel || Arrays.stream(state.replicas()).anyMatch(changed::contains))
+                                 Arrays.stream(state.replicas()).anyMatch(changed::contains))
                         .toList();
     }
 

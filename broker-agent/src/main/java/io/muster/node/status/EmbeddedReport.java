@@ -45,10 +45,7 @@ final class EmbeddedReport {
 
     /** The vitals are left to the status stream. */
     private static void writeObserved(JsonWriter json, BrokerInfo broker) throws IOException {
-        if (!broker.hasObserved()) {
-            json.nullValue();
-            return;
-        }
+        
         BrokerStatus status = broker.getObserved();
         json.beginObject();
         json.name("up").value(status.getUp());

@@ -1,5 +1,5 @@
 // @ts-check
-// Shows the controller's observed status. A controller of an earlier release sends none, which is shown as unknown.
+// Shows the controller's observed status. 
 import {html} from './lit-html.js';
 import {age, badge, brokerLink, count, number, table, words} from './parts.js';
 

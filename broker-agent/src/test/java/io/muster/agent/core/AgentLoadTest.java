@@ -8,9 +8,6 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.muster.agent.Ownership;
-import io.muster.log.v1.FormatLevelRecord;
-import io.muster.log.v1.Record;
-import io.muster.metadata.record.Feature;
 import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.LoadReport;
 import java.util.ArrayList;
@@ -21,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 
-/** What the application says about the load of its partitions reaches the controller, coarse and seldom. */
+/** What the application says about the load of its partitions reaches the controller, in steps and seldom. */
 class AgentLoadTest {
     private static final int INTERVAL_MS = 60_000;
 
@@ -111,14 +108,11 @@ class AgentLoadTest {
     }
 
     @Test
-    void fineStepsAreToldFromFormatLevel8() {
+    void aStepIsKeptUntilTheLoadDiffersByAFifth() {
         Ownership ownership = rig.core.ownerships().get(0);
         ownership.reportLoad(7);
         pass(2 * INTERVAL_MS);
-        assertThat(told()).containsExactly("0=800");
-
-        finalizeLevel();
-        pass(2 * INTERVAL_MS);
+        
         assertThat(told()).containsExactly("0=673");
 
         for (double load : new double[] {8, 5.7}) {
@@ -133,7 +127,7 @@ class AgentLoadTest {
 
     @Test
     void aPartitionThatReportsOneBecomesNormalAgain() {
-        finalizeLevel();
+        
         Ownership ownership = rig.core.ownerships().get(0);
         ownership.reportLoad(1.19);
         pass(2 * INTERVAL_MS);
@@ -144,7 +138,7 @@ class AgentLoadTest {
 
     @Test
     void burstsCountForTheirDurationHoweverOftenTheyAreReported() {
-        finalizeLevel();
+        
         Ownership ownership = rig.core.ownerships().get(0);
         for (int ms = 0; ms < 3 * INTERVAL_MS; ms += 500) {
             ownership.reportLoad(2);
@@ -158,12 +152,6 @@ class AgentLoadTest {
             rig.renew();
         }
         assertThat(told()).containsExactly("0=200");
-    }
-
-    private void finalizeLevel() {
-        rig.apply(rig.log.append(Record.newBuilder()
-                .setFormatLevel(FormatLevelRecord.newBuilder().setLevel(Feature.FINE_LOADS.level()))
-                .build()));
     }
 
     @ParameterizedTest

@@ -15,7 +15,6 @@ import io.muster.config.Settings;
 import io.muster.log.v1.BrokerInventoryRecord;
 import io.muster.log.v1.BrokerState;
 import io.muster.log.v1.FailurePolicy;
-import io.muster.log.v1.FormatLevelRecord;
 import io.muster.log.v1.Inventory;
 import io.muster.log.v1.Record;
 import io.muster.log.v1.ResourceCopies;
@@ -23,7 +22,6 @@ import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionEdit;
-import io.muster.metadata.record.Feature;
 import io.muster.rpc.v1.CopyReport;
 import io.muster.rpc.v1.Heartbeat;
 import java.time.Duration;
@@ -39,12 +37,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The agent's part in first writes, empty logs, missing files and forgotten copies. */
 class DataEvidenceTest {
     private static final int ME = AgentRig.ME;
-
-    private static void finalizeLevel(AgentRig rig) {
-        rig.apply(rig.log.append(Record.newBuilder()
-                .setFormatLevel(FormatLevelRecord.newBuilder().setLevel(Feature.MISSING_FILES.level()))
-                .build()));
-    }
 
     /** Makes the calls that are due, and lists those that reach an application with this position. */
     private static List<String> work(AgentRig rig, Supplier<LogPosition> position) throws Exception {
@@ -92,15 +84,13 @@ class DataEvidenceTest {
     }
 
     @Test
-    void theFirstWriteIsReportedFromFormatLevel7UntilTheImageShowsIt() {
+    void theFirstWriteIsReportedUntilTheImageShowsIt() {
         AgentRig rig = new AgentRig().replicating(ME);
         rig.apply(rig.log.change("log", edit -> edit.ready(2, false)));
         rig.finishCalls();
         rig.owned().readySet().track(0, 0, Duration.ofSeconds(2)).appended(1);
         rig.core.ownershipChanged(rig.changed.get(0), rig.nowNs);
-        assertThat(rig.heartbeatsDuring(1500)).allMatch(heartbeat -> heartbeat.getWrittenCount() == 0);
-
-        finalizeLevel(rig);
+        
         rig.apply(rig.log.change("log", edit -> edit.leader(NONE).releasing(ME)));
         rig.finishCalls();
         assertThat(rig.heartbeatsDuring(1500))
@@ -114,7 +104,7 @@ class DataEvidenceTest {
     @Test
     void anUnacknowledgedWriteIsNotReported() {
         AgentRig rig = new AgentRig().replicating(ME);
-        finalizeLevel(rig);
+        
         rig.finishCalls();
         rig.owned().readySet().track(0, 0, Duration.ofSeconds(20)).appended(1);
         rig.core.ownershipChanged(rig.changed.get(0), rig.nowNs);
@@ -230,7 +220,7 @@ class DataEvidenceTest {
     }
 
     private static AgentRig withForgottenCopy(AgentRig rig) {
-        finalizeLevel(rig);
+        
         rig.apply(rig.log.register(2, "other"));
         rig.apply(rig.log.setState(2, BrokerState.UNFENCED));
         rig.apply(rig.log.create("d", StateKind.STATE_DURABLE, 1, 2, 2));
@@ -309,7 +299,7 @@ class DataEvidenceTest {
     @Test
     void deletingAnotherResourceOfTheSameNameDoesNotDropAForgottenCopy() {
         AgentRig rig = new AgentRig().active();
-        finalizeLevel(rig);
+        
         rig.apply(rig.log.register(2, "other"));
         rig.apply(rig.log.setState(2, BrokerState.UNFENCED));
         rig.apply(rig.log.create("d", StateKind.STATE_DURABLE, 2, 2, 2, ME));

@@ -13,7 +13,7 @@ import java.util.StringJoiner;
 public final class ServicePrinter {
     private ServicePrinter() {}
 
-    /** "served", "unserved", "paused" or "unknown"; the last also if the controller is of an earlier release. */
+    /** "served", "unserved", "paused" or "unknown". */
     public static String service(PartitionInfo partition) {
         return Labels.words(partition.getObserved().getService());
     }

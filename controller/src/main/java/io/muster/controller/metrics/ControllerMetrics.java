@@ -78,7 +78,7 @@ public final class ControllerMetrics implements ControllerEvents {
                 .register(registry);
         this.uncleanElections = Counter.builder("muster.unclean.elections")
                 .description(
-                        "Partitions that continued from a copy which may lack acknowledged writes; alert on it. From format level 7")
+                        "Partitions that continued from a copy which may lack acknowledged writes; alert on it")
                 .register(registry);
         for (CauseKind failure : FAILURES) {
             fencings(failure); // shown as 0 from the start: a counter that appears at 1 rises for nobody

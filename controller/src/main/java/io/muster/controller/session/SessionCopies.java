@@ -6,7 +6,6 @@ import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
-import io.muster.metadata.image.resource.Resource;
 import io.muster.rpc.v1.CopyReport;
 import io.muster.rpc.v1.CopyUpdate;
 import io.muster.text.OneLine;
@@ -58,13 +57,7 @@ final class SessionCopies {
 
     private void updateUnlisted(MetadataImage image, CopyReport report) {
         long resourceId = report.getResourceId();
-        // Brokers of 0.2.0 send no names.
-        String name = report.getResource().isEmpty()
-                ? image.resource(resourceId)
-                        .filter(resource -> report.getPartition() >= resource.partitions())
-                        .map(Resource::name)
-                        .orElse("")
-                : OneLine.of(report.getResource(), NAME_CHARS_MAX);
+        String name = OneLine.of(report.getResource(), NAME_CHARS_MAX);
         boolean mayBeForgotten = hasOtherLogDir || Generation.of(resourceId) != Generation.of(image.nextOffset());
         if (mayBeForgotten && !name.isEmpty() && report.getPresence() == CopyReport.Presence.STORED) {
             unlisted.add(name, resourceId, report.getPartition());

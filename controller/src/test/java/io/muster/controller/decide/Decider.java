@@ -1,5 +1,9 @@
 package io.muster.controller.decide;
 
+import io.muster.log.v1.BrokerWorkloadRecord;
+import io.muster.log.v1.BrokerWorkload;
+import io.muster.log.v1.BrokerDataRecord;
+import io.muster.log.v1.Record;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.controller.decide.balance.Balance;
@@ -122,6 +126,20 @@ public final class Decider {
 
     public String sentence() {
         return lastBatch().getCause().getSentence();
+    }
+
+    /** Gives a running broker a data id, with the record that earlier releases wrote after a finalize. */
+    public void storeDataId(int id, String dataId) {
+        store(Record.newBuilder().setBrokerData(BrokerDataRecord.newBuilder().setBrokerId(id).setBrokerEpoch(epoch(id)).setDataId(dataId)));
+    }
+
+    /** The same for its workload. */
+    public void storeWorkload(int id, BrokerWorkload workload) {
+        store(Record.newBuilder().setBrokerWorkload(BrokerWorkloadRecord.newBuilder().setBrokerId(id).setBrokerEpoch(epoch(id)).setWorkload(workload)));
+    }
+
+    private void store(Record.Builder record) {
+        run((Command<Boolean>) (image, context) -> Decision.of(CauseKind.BROKER_REGISTERED, Decision.CONTROLLER, "Stored", List.of(record.build())));
     }
 
     /** Decides all of it, piece by piece. */

@@ -4,19 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.balance.ReportLoads;
-import io.muster.controller.decide.cluster.Bootstrap;
 import io.muster.controller.decide.operation.StartOperation;
 import io.muster.controller.decide.resource.CreateResource;
 import io.muster.controller.decide.resource.DeleteResource;
 import io.muster.controller.explain.PartitionExplanation;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.OperationKind;
-import io.muster.log.v1.PartitionLoadRecord;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.resource.LoadSteps;
 import io.muster.metadata.image.resource.Resource;
-import io.muster.metadata.record.Feature;
 import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.DeleteResourceRequest;
 import io.muster.rpc.v1.LoadReport;
@@ -279,19 +276,6 @@ class LoadsTest {
                 .toList();
 
         assertThat(recorded).containsExactly(200, 200, 200, 238, 119, 119, 100);
-    }
-
-    @Test
-    void belowLevel8OnlyCoarseStepsAreRecorded() {
-        Decider earlier = new Decider();
-        earlier.run(new Bootstrap("cluster-a", 0, Feature.FINE_LOADS.level() - 1, null));
-        earlier.join(Decider.record(1));
-        earlier.create("orders", 1, 1);
-        earlier.reportLoads(state -> 336);
-
-        assertThat(earlier.lastBatch().getRecords(0).getPartitionLoad())
-                .extracting(PartitionLoadRecord::getLoad, PartitionLoadRecord::getFineLoad)
-                .containsExactly(400, 0);
     }
 
     /** {@link Decider#settle} fails if it does not end. */

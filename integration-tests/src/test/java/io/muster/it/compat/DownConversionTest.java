@@ -32,7 +32,7 @@ class DownConversionTest {
             .toList();
 
     static IntStream levels() {
-        return IntStream.rangeClosed(DownConverter.OLDEST_LEVEL, LogCodec.NEWEST_LEVEL);
+        return IntStream.rangeClosed(LogCodec.OLDEST_RUNNING_LEVEL, LogCodec.NEWEST_LEVEL);
     }
 
     @ParameterizedTest
@@ -44,14 +44,12 @@ class DownConversionTest {
 
     @Test
     void plantedMistakesAreFound() throws IOException {
-        assertThat(findings(DownConverter.to(5), 4))
+        assertThat(findings(DownConverter.NONE, 4))
                 .contains("leaked: muster.log.v1.Record.node_id", "leaked: muster.log.v1.SnapshotHeader.log_id");
-        assertThat(findings(DownConverter.to(2), 1))
-                .contains(
-                        "leaked: muster.log.v1.CauseKind.QUORUM_CHANGE",
-                        "leaked: muster.log.v1.SnapshotChunk.revocation");
-        assertThat(findings(DownConverter.to(3), 4))
-                .anyMatch(finding -> finding.startsWith("changed: ") && finding.contains("FailurePolicy.replicated"));
+        assertThat(findings(DownConverter.NONE, 1))
+                .contains("leaked: muster.log.v1.CauseKind.QUORUM_CHANGE", "leaked: muster.log.v1.SnapshotChunk.revocation");
+        assertThat(findings(DownConverter.NONE.withoutCheckpoints(), LogCodec.NEWEST_LEVEL))
+                .anyMatch(finding -> finding.startsWith("changed: ") && finding.contains("Record.checkpoints"));
     }
 
     private static List<String> findings(DownConverter converter, int level) throws IOException {

@@ -111,7 +111,7 @@ final class EnsureResourceCall {
         return first.next()
                 .change(
                         with,
-                        (stub, sent) -> PolicyLevel.checked(stub, spec.failures())
+                        (stub, sent) -> stub
                                 .createResource(
                                         spec.toRequest(name).setOptions(sent).build()))
                 .getResource();
@@ -158,7 +158,7 @@ final class EnsureResourceCall {
             return first.next()
                     .change(
                             options,
-                            (stub, sent) -> PolicyLevel.checked(stub, request.getFailures())
+                            (stub, sent) -> stub
                                     .alterResource(
                                             request.toBuilder().setOptions(sent).build()))
                     .getResource();

@@ -193,7 +193,7 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
     public CompletionStage<CreateResourceReply> createResource(CreateResourceRequest request) {
         return calls.change(
                 request,
-                (stub, sent) -> PolicyLevel.checked(stub, request.getFailures()).createResource(sent));
+                (stub, sent) -> stub.createResource(sent));
     }
 
     /**
@@ -204,7 +204,7 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
     public CompletionStage<CreateResourceReply> alterResource(AlterResourceRequest request) {
         return calls.change(
                 request,
-                (stub, sent) -> PolicyLevel.checked(stub, request.getFailures()).alterResource(sent));
+                (stub, sent) -> stub.alterResource(sent));
     }
 
     /** Deletes a resource and its partitions. */
@@ -243,7 +243,7 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
             ListPartitionsRequest request, Consumer<ListPartitionsReply> out) {
         return calls.stream(
                 (stub, pieces) -> stub.listPartitions(request, pieces),
-                (ListPartitionsReply piece) -> out.accept(PartitionFilters.checkApplied(request, piece)));
+                out);
     }
 
     /** One partition: its leader and replicas, its ownership mode, and its last changes. */

@@ -8,7 +8,7 @@ import java.util.function.Function;
 final class ResourcePages {
     private ResourcePages() {}
 
-    /** A request that selects its own range is sent unchanged. An older controller replies with a single page. */
+    /** A request that selects its own range is sent unchanged.  */
     static ListResourcesReply read(
             ListResourcesRequest request, Function<ListResourcesRequest, ListResourcesReply> ask) {
         if (request.hasAfter()
@@ -20,12 +20,8 @@ final class ResourcePages {
         ListResourcesReply page = ask.apply(request.toBuilder().setAfter("").build());
         ListResourcesReply.Builder all = page.toBuilder().clearNextAfter();
         while (page.hasNextAfter()) {
-            String after = page.getNextAfter();
-            page = ask.apply(request.toBuilder().setAfter(after).build());
-            // After a failover, an older controller may reply with all resources.
-            page.getResourcesList().stream()
-                    .filter(resource -> resource.getName().compareTo(after) > 0)
-                    .forEach(all::addResources);
+            page = ask.apply(request.toBuilder().setAfter(page.getNextAfter()).build());
+all.addAllResources(page.getResourcesList());
         }
         return all.build();
     }

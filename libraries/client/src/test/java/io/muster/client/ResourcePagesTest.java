@@ -19,15 +19,15 @@ class ResourcePagesTest {
     }
 
     @Test
-    void anOlderControllerRepliesWithOnePage() {
+    void aShortListingHasOnePage() {
         ListResourcesReply whole = page("a", "b").build();
         assertThat(ResourcePages.read(ALL, request -> whole)).isEqualTo(whole);
     }
 
     @Test
-    void aFailoverToAnOlderControllerRepeatsNoResource() {
+    void pagesAreJoined() {
         ListResourcesReply joined = ResourcePages.read(
-                ALL, request -> (request.getAfter().isEmpty() ? page("a").setNextAfter("a") : page("a", "b")).build());
+                ALL, request -> (request.getAfter().isEmpty() ? page("a").setNextAfter("a") : page("b")).build());
         assertThat(joined).isEqualTo(page("a", "b").build());
     }
 }

@@ -14,8 +14,7 @@ import org.jspecify.annotations.Nullable;
  * sets. It lacks what the later levels added, so it must never be stored. Immutable.
  */
 public final class DownConverter {
-    /** The level of the oldest supported client. */
-    public static final int OLDEST_LEVEL = 2;
+    
 
     /** Changes nothing. */
     public static final DownConverter NONE = new DownConverter(LogCodec.NEWEST_LEVEL, false);
@@ -34,7 +33,7 @@ public final class DownConverter {
                 .toList();
     }
 
-    /** @param readerLevel the newest level that the reader knows: {@link #OLDEST_LEVEL} or higher, also above this version's */
+    /** @param readerLevel the newest level that the reader knows: {@link LogCodec#OLDEST_RUNNING_LEVEL} or higher, also above this version's */
     public static DownConverter to(int readerLevel) {
         return readerLevel >= LogCodec.NEWEST_LEVEL ? NONE : new DownConverter(readerLevel, false);
     }
@@ -51,7 +50,7 @@ public final class DownConverter {
 
     /**
      * A batch that loses all its records still takes its offset. A format level record keeps its value: readers accept any level there but
-     * reject a decrease, and may have received the real level from a voter of an earlier release.
+     * reject a decrease.
      */
     public Batch convert(Batch batch) {
         if (steps.isEmpty() && batch.getRecordsList().stream().noneMatch(this::omits)) {

@@ -9,7 +9,6 @@ import io.muster.cli.output.OutputOption;
 import io.muster.cli.output.Table;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
-import io.muster.metadata.record.Feature;
 import io.muster.node.LocalFiles;
 import io.muster.node.config.EffectiveValue;
 import io.muster.node.config.NodeConfig;
@@ -71,8 +70,7 @@ public final class ConfigCommand extends GroupCommand {
                 Tolerances tolerated = Tolerances.of(config);
                 out.println("These timeouts tolerate a round trip of at most " + tolerated.roundTripMs()
                         + " ms, and a broker pause of " + tolerated.pauseMs() + " ms minus one round trip.");
-                out.println("A cluster below format level " + Feature.MAJORITY_LEASES.level()
-                        + " tolerates less; see docs/sizing.md#timeouts.");
+                
             }
             out.flush();
             return ExitCodes.OK;

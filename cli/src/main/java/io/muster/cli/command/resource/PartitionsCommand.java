@@ -173,10 +173,8 @@ public final class PartitionsCommand extends GroupCommand {
                             p.getMinReady() > 0 ? ResourcesCommand.State.replicated : Labels.show(reply.getStateKind()))
                     .print(out);
             out.println();
-            if (p.hasObserved()) {
-                ServicePrinter.printReplicas(p.getObserved(), out);
-                out.println();
-            }
+            ServicePrinter.printReplicas(p.getObserved(), out);
+out.println();
             if (reply.getChangesCount() > 0) {
                 HistoryPrinter.heading(out);
                 reply.getChangesList().forEach(change -> HistoryPrinter.line(change, out));

@@ -94,9 +94,9 @@ public final class ResourcesCommand extends GroupCommand {
         return Labels.show(resource.getOwnership());
     }
 
-    /** Empty if the controller is of an earlier release, where 0 would be a false claim. */
+    
     private static String observed(ResourceInfo resource, ToIntFunction<ServiceCounts> count) {
-        return resource.hasObserved() ? Integer.toString(count.applyAsInt(resource.getObserved())) : "";
+        return Integer.toString(count.applyAsInt(resource.getObserved()));
     }
 
     public static String count(int n, String what) {

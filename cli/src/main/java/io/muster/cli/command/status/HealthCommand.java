@@ -8,7 +8,6 @@ import io.muster.cli.output.Screen;
 import io.muster.client.MusterAdmin;
 import io.muster.client.status.BrokerHealth;
 import io.muster.client.status.StatusWatch;
-import io.muster.metadata.record.Feature;
 import io.muster.rpc.v1.ClusterStatus;
 import io.muster.rpc.v1.DescribeQuorumReply;
 import io.muster.rpc.v1.Finding;
@@ -58,11 +57,9 @@ public final class HealthCommand extends ReadCommand<StatusReport> {
         return isServed(report.getCluster()) || nowNs - healthySinceNs.getAsLong() >= SETTLE_MAX.toNanos();
     }
 
-    /** A gap of a few seconds is no finding, but whoever waits is about to use the cluster. Brokers of 0.1.0 never report what they serve. */
+    /** A gap of a few seconds is no finding, but whoever waits is about to use the cluster.  */
     private static boolean isServed(ClusterStatus cluster) {
-        boolean allReport = cluster.getQuorum().getFormatLevel() >= Feature.MAJORITY_LEASES.level();
-        return cluster.getObserved().getUnserved() == 0
-                && (!allReport || cluster.getObserved().getUnknown() == 0);
+        return cluster.getObserved().getUnserved() == 0 && cluster.getObserved().getUnknown() == 0;
     }
 
     @Override
@@ -108,9 +105,7 @@ public final class HealthCommand extends ReadCommand<StatusReport> {
     }
 
     private static String service(ClusterStatus cluster, Finding.Severity health) {
-        if (!cluster.hasObserved()) {
-            return " (the controller's version does not report which are served)";
-        }
+        
         ServiceCounts counts = cluster.getObserved();
         String unserved = health == Finding.Severity.HEALTHY ? " unserved while they start or move" : " unserved";
         return (counts.getUnserved() == 0 ? "" : ", " + counts.getUnserved() + unserved)

@@ -53,16 +53,15 @@ public final class TopCommand extends ReadCommand<StatusReport> {
     }
 
     private static void printPartitions(ClusterStatus cluster, PrintWriter out) {
-        if (cluster.hasObserved()) {
+        
             ServiceCounts counts = cluster.getObserved();
             out.println("Service: " + counts.getServed() + " served, " + counts.getUnserved() + " unserved, "
                     + counts.getUnknown() + " unknown; " + counts.getFailing() + " failing, " + counts.getStuck()
                     + " stuck, " + counts.getUnderReplicated() + " under-replicated");
-        }
         out.println("Partitions: "
                 + cluster.getTroublesList().stream()
                         .filter(trouble ->
-                                !cluster.hasObserved() || trouble.getKind() != PartitionTrouble.Kind.UNDER_REPLICATED)
+                                 trouble.getKind() != PartitionTrouble.Kind.UNDER_REPLICATED)
                         .map(trouble -> trouble.getCount() + " " + Labels.words(trouble.getKind()))
                         .collect(Collectors.joining(", ")));
     }

@@ -6,7 +6,6 @@ import io.muster.config.Role;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.metadata.image.MetadataImage;
-import io.muster.metadata.record.Feature;
 import io.muster.net.HostPort;
 import io.muster.node.config.NodeConfig;
 import io.muster.rpc.v1.DescribeNodeReply;
@@ -29,15 +28,15 @@ final class OldNodes {
     private OldNodes() {}
 
     /**
-     * Voters renew leases without a leader. The format level of {@code image} does not matter, because it may have been raised since.
+     * Voters renew leases without a leader. 
      *
-     * @throws MusterException FAILED_PRECONDITION if a voter that could renew leases responds
+     * @throws MusterException FAILED_PRECONDITION if a voter responds
      */
     static void requireVotersStopped(NodeConfig config, MetadataImage image) {
         String running = ask(config, addresses(config, image)).stream()
                 .filter(node -> node.getClusterId().equals(image.clusterId()))
                 .filter(node -> node.getRolesList().contains(Role.CONTROLLER.word()) && !node.getRaftLogBlank())
-                .filter(node -> Feature.MAJORITY_LEASES.isIn(node.getMaxFormatLevel()))
+                
                 .map(node -> "node " + node.getNodeId() + " at " + OneLine.of(node.getAdvertisedListener()))
                 .distinct()
                 .collect(Collectors.joining(", "));

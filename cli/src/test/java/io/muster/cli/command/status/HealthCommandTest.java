@@ -11,10 +11,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class HealthCommandTest {
     @ParameterizedTest
-    @CsvSource({"7, 0, 0, true", "7, 12, 0, false", "7, 0, 12, false", "5, 0, 12, true", "5, 12, 0, false"})
-    void aWaitEndsWhenAllPartitionsAreServed(int formatLevel, int unserved, int unknown, boolean ends) {
+    @CsvSource({"0, 0, true", "12, 0, false", "0, 12, false"})
+void aWaitEndsWhenAllPartitionsAreServed( int unserved, int unknown, boolean ends) {
         StatusReport.Builder report = StatusReport.newBuilder();
-        report.getClusterBuilder().getQuorumBuilder().setFormatLevel(formatLevel);
+        
         report.getClusterBuilder().getObservedBuilder().setUnserved(unserved).setUnknown(unknown);
 
         assertThat(new HealthCommand().endsWait(report.build(), 0)).isEqualTo(ends);

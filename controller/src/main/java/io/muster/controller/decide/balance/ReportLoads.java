@@ -12,7 +12,6 @@ import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionLoads;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.resource.LoadSteps;
-import io.muster.metadata.record.Feature;
 import io.muster.rpc.v1.LoadReport;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,9 +49,7 @@ public record ReportLoads(int id, long epoch, List<LoadReport> loads) implements
             if (!LoadSteps.isStep(report.getLoad())) {
                 continue;
             }
-            int step = Feature.FINE_LOADS.isIn(image.formatLevel())
-                    ? report.getLoad()
-                    : LoadSteps.nearestCoarse(report.getLoad());
+            int step = report.getLoad();
             for (int p : report.getPartitions().getPartitionsList()) {
                 PartitionState state = image.partition(report.getPartitions().getResourceId(), p)
                         .orElse(null);

@@ -9,7 +9,6 @@ import io.muster.log.v1.CheckpointsRecord;
 import io.muster.log.v1.Record;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
-import io.muster.metadata.record.Feature;
 import io.muster.rpc.v1.CheckpointResults;
 import io.muster.rpc.v1.CheckpointSave;
 import java.util.ArrayList;
@@ -116,9 +115,7 @@ public record SaveCheckpoints(List<Report> reports) implements Command<List<Chec
         }
 
         private Optional<String> rejection(long growth) {
-            if (!Feature.CHECKPOINTS.isIn(image.formatLevel())) {
-                return Optional.of(Feature.CHECKPOINTS.missingIn(image.formatLevel()));
-            }
+            
             return growth <= 0 ? Optional.empty() : context.quota().checkpointShortage(image, growthBytes + growth);
         }
 

@@ -13,7 +13,6 @@ import io.muster.log.v1.Record;
 import io.muster.metadata.image.Checkpoint;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
-import io.muster.metadata.record.Feature;
 import io.muster.rpc.v1.ChangeReply;
 import io.muster.rpc.v1.SetCheckpointRequest;
 import java.util.List;
@@ -22,7 +21,7 @@ import java.util.List;
 public record SetCheckpoint(SetCheckpointRequest request) implements AdminCommand<ChangeReply> {
     @Override
     public Decision<ChangeReply> decide(MetadataImage image, DecisionContext context) {
-        Feature.CHECKPOINTS.require(image.formatLevel());
+        
         PartitionState state = KnownResources.partition(image, request.getResource(), request.getPartition());
         int bytes = request.getValue().size();
         if (bytes > Checkpoint.MAX_BYTES) {

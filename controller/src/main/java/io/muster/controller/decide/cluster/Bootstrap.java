@@ -10,7 +10,6 @@ import io.muster.log.v1.ClusterRecord;
 import io.muster.log.v1.LeaseTermsRecord;
 import io.muster.log.v1.Record;
 import io.muster.metadata.image.MetadataImage;
-import io.muster.metadata.record.Feature;
 import io.muster.metadata.record.LogCodec;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param clusterId the id that the controller's own storage was formatted with
  * @param sessionTimeoutMs what the first leases rest on (see {@link RecordTiming}); 0 to say nothing of it
  * @param formatLevel the level at which the log starts
- * @param terms the first lease terms, if the level has them; null to leave them to {@link RecordTiming}
+ * @param terms the first lease terms; null to leave them to {@link RaiseLevel}
  */
 public record Bootstrap(
         String clusterId,
@@ -50,7 +49,7 @@ public record Bootstrap(
             if (sessionTimeoutMs != 0) {
                 records.add(RecordTiming.fact(sessionTimeoutMs));
             }
-            if (terms != null && Feature.MAJORITY_LEASES.isIn(formatLevel)) {
+            if (terms != null ) {
                 records.add(Record.newBuilder().setLeaseTerms(terms).build());
             }
             return Decision.of(

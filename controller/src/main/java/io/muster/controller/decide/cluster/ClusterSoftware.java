@@ -2,7 +2,6 @@ package io.muster.controller.decide.cluster;
 
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
-import io.muster.metadata.record.LogCodec;
 import io.muster.rpc.v1.DescribeNodeReply;
 import io.muster.rpc.v1.NodeSoftware;
 import java.util.ArrayList;
@@ -44,8 +43,8 @@ public record ClusterSoftware(Set<Integer> voters, List<DescribeNodeReply> answe
             NodeSoftware.Builder node = nodes.get(answer.getNodeId());
             if (node != null && answer.getClusterId().equals(image.clusterId())) {
                 node.setVersion(answer.getVersion())
-                        .setMinFormatLevel(Math.max(LogCodec.FIRST_LEVEL, answer.getMinFormatLevel()))
-                        .setMaxFormatLevel(Math.max(LogCodec.FIRST_LEVEL, answer.getMaxFormatLevel()));
+                        .setMinFormatLevel(answer.getMinFormatLevel())
+                        .setMaxFormatLevel(answer.getMaxFormatLevel());
             }
         }
         return nodes.values().stream().map(NodeSoftware.Builder::build).toList();

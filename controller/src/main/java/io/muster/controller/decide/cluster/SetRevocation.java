@@ -12,7 +12,6 @@ import io.muster.error.MusterException;
 import io.muster.log.v1.Record;
 import io.muster.log.v1.RevocationRecord;
 import io.muster.metadata.image.MetadataImage;
-import io.muster.metadata.record.Feature;
 import io.muster.rpc.v1.ChangeReply;
 import io.muster.rpc.v1.SetRevocationRequest;
 import io.muster.security.RevokedSubject;
@@ -70,7 +69,7 @@ public record SetRevocation(SetRevocationRequest request, Voters voters, boolean
 
     @Override
     public Decision<ChangeReply> decide(MetadataImage image, DecisionContext context) {
-        Feature.REVOCATION.require(image.formatLevel());
+        
         String subject = subject(request);
         String what = subject.contains("/") ? "All certificates of " + subject : "The certificate " + subject;
         String verb = subject.contains("/") ? " are " : " is ";

@@ -3,7 +3,6 @@ package io.muster.controller.decide.cluster;
 import io.muster.config.ClusterKeys;
 import io.muster.config.ConfigKey;
 import io.muster.config.Contradiction;
-import io.muster.config.ControllerKeys;
 import io.muster.config.SessionTimeout;
 import io.muster.config.Settings;
 import io.muster.controller.decide.Decision;
@@ -16,7 +15,6 @@ import io.muster.error.MusterException;
 import io.muster.log.v1.Record;
 import io.muster.log.v1.SettingRecord;
 import io.muster.metadata.image.MetadataImage;
-import io.muster.metadata.record.Feature;
 import io.muster.rpc.v1.ChangeReply;
 import io.muster.rpc.v1.SetSettingsRequest;
 import io.muster.rpc.v1.SettingChange;
@@ -43,9 +41,7 @@ public record SetSettings(SetSettingsRequest request, Settings node) implements 
         Settings old = ClusterKeys.over(node, before);
         Settings next = ClusterKeys.over(node, after);
         Contradiction.refuseNew(old, next);
-        if (next.get(ControllerKeys.FORGET_AFTER_MS) > old.get(ControllerKeys.FORGET_AFTER_MS)) {
-            Feature.FORGET.require(image.formatLevel());
-        }
+        
 
         String reason = Sentences.clause(request.getReason());
         List<Record> records = new ArrayList<>();

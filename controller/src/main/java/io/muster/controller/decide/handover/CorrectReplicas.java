@@ -62,7 +62,7 @@ public record CorrectReplicas(int id, long epoch, List<CopyReport> reports) impl
             if (!report.getAwaitsCorrection()) {
                 transitions.lostCopies().found(state, id);
                 found.add(state.name());
-            } else if (!LastComplete.awaitsHandOver(image, state, id)) {
+            } else {
                 transitions.lostCopies().lacksFiles(state, id);
                 missing.add(state.name());
             }

@@ -6,7 +6,6 @@ import io.muster.controller.placement.Blocker;
 import io.muster.metadata.image.DataIds;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
-import io.muster.metadata.record.Feature;
 import java.util.Arrays;
 import java.util.List;
 
@@ -15,7 +14,7 @@ import java.util.List;
  * they allow an election without an operator: if all their disks were replaced, the data may be on a disk that is not mounted. The next grant
  * clears them.
  *
- * <p>Below format level 7 the log holds only the last of them, as the partition's target, which has no other use while nobody leads or
+ * <p>A log from below format level 7 may still hold only the last of them, as the partition's target, which has no other use while nobody leads or
  * releases it.
  *
  * @param intact those that started without their files, and have lost no write otherwise
@@ -58,9 +57,7 @@ record LastComplete(List<Integer> intact, List<Integer> unflushed, List<Integer>
         if (!(state.isReady(id) || state.isMissing(id)) || !applies(image, state)) {
             return state;
         }
-        return hasMasks(image)
-                ? state.edit().ready(id, false).unflushed(id, true).build()
-                : withTarget(state, id);
+        return state.edit().ready(id, false).unflushed(id, true).build();
     }
 
     /** Broker {@code id} has started without the partition's files, and is about to leave the ready set. */
@@ -68,19 +65,7 @@ record LastComplete(List<Integer> intact, List<Integer> unflushed, List<Integer>
         if (!applies(image, state)) {
             return state;
         }
-        return hasMasks(image) ? state.edit().ready(id, false).missing(id, true).build() : withTarget(state, id);
-    }
-
-    /**
-     * True if {@link #lacksFiles} would forget the last ready replica, because a hand-over occupies the target. Its broker is fenced, so it can
-     * stay ready until that has ended. Only a fenced broker's release is awaited, which takes one lease at most.
-     */
-    static boolean awaitsHandOver(MetadataImage image, PartitionState state, int id) {
-        return !hasMasks(image)
-                && state.isHandingOver()
-                && state.dependsOn(id)
-                && !Blocker.runs(image, id)
-                && !Blocker.runs(image, state.releasing());
+        return state.edit().ready(id, false).missing(id, true).build();
     }
 
     /** Broker {@code id} has lost its data. */
@@ -102,14 +87,6 @@ record LastComplete(List<Integer> intact, List<Integer> unflushed, List<Integer>
         return after.edit()
                 .target(after.hasReplica(id) && !after.isReady(id) ? id : NONE)
                 .build();
-    }
-
-    private static boolean hasMasks(MetadataImage image) {
-        return Feature.MISSING_FILES.isIn(image.formatLevel());
-    }
-
-    private static PartitionState withTarget(PartitionState state, int id) {
-        return state.isHandingOver() ? state : state.edit().target(id).build();
     }
 
     private static boolean hasTarget(MetadataImage image, PartitionState state) {

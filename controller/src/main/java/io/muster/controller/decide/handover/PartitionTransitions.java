@@ -19,7 +19,6 @@ import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionChanges;
 import io.muster.metadata.image.PartitionEdit;
 import io.muster.metadata.image.PartitionState;
-import io.muster.metadata.record.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -213,7 +212,7 @@ public final class PartitionTransitions {
             records.add(
                     Record.newBuilder().setPartitionChanges(changes.toRecord()).build());
         }
-        if (!changes.isEmpty() && Feature.ELECTION_RECORDS.isIn(image.formatLevel())) {
+        if (!changes.isEmpty() ) {
             tally.uncleanRecord().ifPresent(records::add);
             if (!passedOver().isEmpty()) {
                 records.add(Record.newBuilder()

@@ -14,7 +14,6 @@ import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
-import io.muster.metadata.record.Feature;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -38,10 +37,7 @@ public record RecordInventory(int id, long epoch, List<ResourceCopies> stored, b
 
     /** True if the broker's inventory depends on its reports. */
     public static boolean mayChange(MetadataImage image, Broker broker, boolean hasOtherLogDir) {
-        return Feature.FORGOTTEN_COPIES.isIn(image.formatLevel())
-                && (hasOtherLogDir
-                        || Generation.lacksInventory(image, broker)
-                        || broker.inventory().getForgottenCount() > 0);
+        return hasOtherLogDir || Generation.lacksInventory(image, broker) || broker.inventory().getForgottenCount() > 0;
     }
 
     /** True if the broker's inventory in the image is outdated. */

@@ -8,7 +8,6 @@ import io.muster.controller.decide.Sentences;
 import io.muster.log.v1.CauseKind;
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
-import io.muster.metadata.record.Feature;
 import io.muster.rpc.v1.PartitionRefs;
 import java.util.List;
 
@@ -29,9 +28,7 @@ public record ReportWritten(int id, long epoch, List<PartitionRefs> written) imp
     @Override
     public Decision<Boolean> decide(MetadataImage image, DecisionContext context) {
         KnownBrokers.current(image, id, epoch);
-        if (!Feature.MISSING_FILES.isIn(image.formatLevel())) {
-            return Decision.nothing(false);
-        }
+        
         PartitionTransitions transitions = new PartitionTransitions(image, context);
         boolean done = ReportReady.forEach(written, transitions, (state, leaderEpoch) -> {
             if (state.leaderEpoch() == leaderEpoch && !Generation.isUnconfirmed(state, image.nextOffset())) {

@@ -13,7 +13,6 @@ import io.muster.log.v1.Record;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.broker.BrokerLimits;
-import io.muster.metadata.record.Feature;
 import java.util.List;
 import java.util.Map;
 
@@ -35,7 +34,7 @@ public record AnnounceEndpoints(int id, long epoch, Map<String, String> endpoint
         if (broker.endpoints().equals(endpoints)) {
             return Decision.nothing(false);
         }
-        Feature.ENDPOINTS.require(image.formatLevel());
+        
         BrokerEndpointsRecord record = BrokerEndpointsRecord.newBuilder()
                 .setBrokerId(id)
                 .setBrokerEpoch(epoch)

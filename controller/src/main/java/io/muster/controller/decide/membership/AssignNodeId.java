@@ -10,7 +10,6 @@ import io.muster.log.v1.NodeIdRecord;
 import io.muster.log.v1.Record;
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
-import io.muster.metadata.record.Feature;
 import io.muster.metadata.storage.NodeId;
 import io.muster.rpc.v1.AssignNodeIdReply;
 import io.muster.rpc.v1.AssignNodeIdRequest;
@@ -40,7 +39,7 @@ public record AssignNodeId(AssignNodeIdRequest request, Set<Integer> voters)
                             + " and this is cluster " + image.clusterId()
                             + "; check cluster.name, controller.quorum.bootstrap.servers and log.dir.");
         }
-        Feature.AUTO_ID.require(image.formatLevel());
+        
         int range = NodeId.MAX - NodeId.FIRST_ASSIGNED + 1;
         int used = usedIds(image);
         int id = IntStream.range(used, used + range)

@@ -16,7 +16,6 @@ import io.muster.log.v1.Record;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.broker.Losses;
-import io.muster.metadata.record.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -98,7 +97,7 @@ public record FenceBroker(
             Record.Builder record = StateRecords.of(broker, state, stateReason, duty, losses).toBuilder();
             // A stopping broker's goodbye may be lost with the controller, and it is then fenced for its silence.
             boolean isRequested = kind == CauseKind.GRACEFUL_STOP || broker.state() == BrokerState.STOPPING;
-            record.getBrokerStateBuilder().setStopRequested(isRequested && Feature.OWN_LEAVE.isIn(image.formatLevel()));
+            record.getBrokerStateBuilder().setStopRequested(isRequested );
             records.add(record.build());
         }
         records.addAll(transitions.records());

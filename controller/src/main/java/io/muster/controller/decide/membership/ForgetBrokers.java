@@ -10,7 +10,6 @@ import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.Record;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
-import io.muster.metadata.record.Feature;
 import io.muster.text.Lengths;
 import java.time.Duration;
 import java.util.List;
@@ -43,7 +42,7 @@ public record ForgetBrokers(List<Integer> silent, long afterMs) implements Comma
                 .toList();
         // After a restore or a recovery, a broker without replicas may still have the only copy of a partition.
         return !due.isEmpty()
-                        && Feature.FORGET.isIn(image.formatLevel())
+                        
                         && Blocker.anyUnconfirmed(image).isEmpty()
                 ? due
                 : List.of();

@@ -27,7 +27,6 @@ import io.muster.metadata.image.broker.CodeTags;
 import io.muster.metadata.image.broker.HandledResources;
 import io.muster.metadata.image.broker.Losses;
 import io.muster.metadata.image.broker.RemovedBroker;
-import io.muster.metadata.record.Feature;
 import io.muster.metadata.storage.NodeId;
 import io.muster.net.HostPort;
 import io.muster.rpc.v1.LeadReport;
@@ -99,6 +98,12 @@ public record RegisterBroker(
         }
         checkLevel(image.formatLevel());
         checkUnchanged(old);
+        if (broker.hasWorkload() && !old.workload().isKnown()) {
+            throw new MusterException(
+                    ErrorCode.FAILED_PRECONDITION,
+                    "The process of broker " + old.id() + " registered before the format level was raised, so the log lacks its"
+                            + " workload and may lack its data id. Restart it.");
+        }
         return OptionalLong.of(old.epoch());
     }
 
@@ -150,9 +155,7 @@ public record RegisterBroker(
 
     /** A process that names no data id keeps that of the last one, so that the next change of it is noticed. */
     private String dataId(MetadataImage image) {
-        if (!Feature.DATA_ID.isIn(image.formatLevel())) {
-            return "";
-        }
+        
         return broker.getDataId().isEmpty()
                 ? image.broker(broker.getBrokerId()).map(Broker::dataId).orElse("")
                 : broker.getDataId();
@@ -238,7 +241,7 @@ public record RegisterBroker(
         if (losses.count() > 0) {
             registered.setLosses(losses.toRecord());
         }
-        if (broker.hasWorkload() && Feature.HANDLED_RESOURCES.isIn(image.formatLevel())) {
+        if (broker.hasWorkload() ) {
             registered.setWorkload(broker.getWorkload());
         }
         StatedVersion.of(image, broker, context.clockMs()).ifPresent(registered::setVersion);

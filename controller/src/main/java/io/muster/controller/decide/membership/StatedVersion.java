@@ -3,7 +3,6 @@ package io.muster.controller.decide.membership;
 import io.muster.log.v1.BrokerVersion;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
-import io.muster.metadata.record.Feature;
 import io.muster.rpc.v1.Registration;
 import java.util.Optional;
 
@@ -18,10 +17,7 @@ final class StatedVersion {
         if (old != null && old.version().getName().equals(name)) {
             return Optional.of(old).filter(Broker::hasVersion).map(Broker::version);
         }
-        if (!Feature.APPLICATION_VERSIONS.isIn(image.formatLevel())
-                || (name.isEmpty()
-                        && image.brokerStream()
-                                .allMatch(other -> other.version().getName().isEmpty()))) {
+        if (name.isEmpty() && image.brokerStream().allMatch(other -> other.version().getName().isEmpty())) {
             return Optional.empty();
         }
         return Optional.of(BrokerVersion.newBuilder()

@@ -40,7 +40,7 @@ public record ChangeOperation(ChangeOperationRequest request) implements AdminCo
                                 ErrorCode.INVALID_ARGUMENT,
                                 "The request specifies no action for operation " + id + ".");
                 };
-        if (OwnDrain.isAsked(request.getOptions(), image) && !old.getByBroker()) {
+        if (request.getOptions().getByBroker() && !old.getByBroker()) {
             throw new MusterException(
                     ErrorCode.PERMISSION_DENIED,
                     "An operator has started operation " + id + ", and only an operator can change it.");

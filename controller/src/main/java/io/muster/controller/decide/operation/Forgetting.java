@@ -5,7 +5,6 @@ import io.muster.log.v1.BrokerTraitsRecord;
 import io.muster.log.v1.Record;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
-import io.muster.metadata.record.Feature;
 
 /** Which brokers the controller forgets. Unlike a removed broker, a forgotten one may register again. Stateless. */
 public final class Forgetting {
@@ -21,7 +20,7 @@ public final class Forgetting {
                 && image.operations()
                         .openOn(broker.id())
                         .map(OwnDrain::isLeave)
-                        .orElse(afterMs > 0 && Feature.FORGET.isIn(image.formatLevel()));
+                        .orElse(afterMs > 0 );
     }
 
     /** True if forgetting the broker would undo an operator's fence, cordon or overrides. */

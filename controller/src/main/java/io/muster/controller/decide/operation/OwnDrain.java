@@ -7,20 +7,13 @@ import io.muster.log.v1.OperationState;
 import io.muster.log.v1.Record;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
-import io.muster.metadata.record.Feature;
-import io.muster.rpc.v1.ChangeOptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Tells a broker's own drain or cordon from an operator's. Below format level 5 the log cannot, and both are treated alike. Stateless. */
+/** Tells a broker's own drain or cordon from an operator's.  Stateless. */
 public final class OwnDrain {
     private OwnDrain() {}
-
-    /** True if a change with these options counts as the broker's own. */
-    static boolean isAsked(ChangeOptions options, MetadataImage image) {
-        return options.getByBroker() && Feature.OWN_DRAIN.isIn(image.formatLevel());
-    }
 
     /**
      * True for a decommission that a broker requests for itself. Unlike an operator's, it ends only after the process has stopped, and the

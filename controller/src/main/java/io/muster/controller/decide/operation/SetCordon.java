@@ -24,7 +24,7 @@ public record SetCordon(SetBrokerCordonRequest request) implements AdminCommand<
     public Decision<ChangeReply> decide(MetadataImage image, DecisionContext context) {
         Broker broker = KnownBrokers.named(image, request.getId());
         boolean cordoned = request.getCordoned();
-        boolean byBroker = OwnDrain.isAsked(request.getOptions(), image);
+        boolean byBroker = request.getOptions().getByBroker();
         if (byBroker && !cordoned && broker.isCordonedByOperator()) {
             throw new MusterException(
                     ErrorCode.PERMISSION_DENIED,

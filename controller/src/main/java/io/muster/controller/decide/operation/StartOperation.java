@@ -19,7 +19,6 @@ import io.muster.log.v1.OperationState;
 import io.muster.log.v1.Record;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
-import io.muster.metadata.record.Feature;
 import io.muster.rpc.v1.OperationReply;
 import io.muster.rpc.v1.StartOperationRequest;
 import io.muster.text.Lengths;
@@ -82,13 +81,13 @@ public record StartOperation(StartOperationRequest request, Voters voters) imple
         }
         List<Broker> brokers =
                 ids.stream().map(id -> KnownBrokers.named(image, id)).toList();
-        boolean isOwn = ids.size() == 1 && OwnDrain.isAsked(request.getOptions(), image);
+        boolean isOwn = ids.size() == 1 && request.getOptions().getByBroker();
         boolean isLeave = request.getKind() == OperationKind.DECOMMISSION
                 && ids.size() == 1
                 && request.getOptions().getByBroker();
         List<Record> records = new ArrayList<>();
         if (isLeave) {
-            Feature.OWN_LEAVE.require(image.formatLevel());
+            
             OwnDrain.cancellation(image, ids.get(0)).ifPresent(records::add);
         }
         if (records.isEmpty()) {

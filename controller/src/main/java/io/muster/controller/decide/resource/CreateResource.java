@@ -24,7 +24,6 @@ import io.muster.metadata.image.resource.Affinity;
 import io.muster.metadata.image.resource.Resource;
 import io.muster.metadata.image.resource.ResourcePolicy;
 import io.muster.metadata.image.resource.SlotRuns;
-import io.muster.metadata.record.Feature;
 import io.muster.rpc.v1.CreateResourceReply;
 import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.ResourceInfo;
@@ -46,7 +45,7 @@ public record CreateResource(CreateResourceRequest request) implements AdminComm
         KnownResources.checkName(request.getName());
         Refusal refusal = new Refusal("Resource " + request.getName() + " cannot be created");
         ResourceChecks.checkTags(request.getName(), request.getRequiredTagsMap());
-        ResourceChecks.checkProperties(request.getName(), request.getPropertiesMap(), image.formatLevel());
+        ResourceChecks.checkProperties(request.getName(), request.getPropertiesMap());
         if (request.getPartitions() < 1 || request.getPartitions() > MAX_PARTITIONS) {
             throw refusal.invalid(request.getPartitions() + " partitions are outside 1 to " + MAX_PARTITIONS
                     + "; choose a number in that range");
@@ -63,7 +62,7 @@ public record CreateResource(CreateResourceRequest request) implements AdminComm
                         resource.stateKind(),
                         resource.ownership())
                 .ifPresent(refusal::throwInvalid);
-        Feature.requireFor(resource.policy().failures(), image.formatLevel());
+        
         AffinityChecks.problem(image, resource).ifPresent(refusal::throwConflict);
         ForgottenData.check(image, context, resource, 0, refusal);
         long replicas = (long) resource.planned() * resource.replicationFactor();

@@ -8,7 +8,6 @@ import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.resource.Resource;
-import io.muster.metadata.record.Feature;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -26,7 +25,7 @@ final class ForgottenData {
         }
         List<Integer> holders = new ArrayList<>(context.copies().storing(resource.name(), from));
         List<Integer> awaited = new ArrayList<>();
-        if (Feature.FORGOTTEN_COPIES.isIn(image.formatLevel())) {
+        
             for (Broker broker : image.brokers()) {
                 if (Generation.lacksInventory(image, broker) || hasForgotten(broker, resource.name(), from)) {
                     awaited.add(broker.id());
@@ -34,7 +33,6 @@ final class ForgottenData {
             }
             holders.retainAll(awaited); // the others have orphans of a resource that was deleted
             awaited.removeIf(id -> isBeingRemoved(image, id));
-        }
         if (!holders.isEmpty()) {
             throw refusal.conflict(
                     "the metadata does not list earlier partitions of this name, and new ones would overwrite their data on "

@@ -7,7 +7,6 @@ import io.muster.error.MusterException;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.resource.Resource;
-import io.muster.metadata.record.Feature;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
@@ -57,7 +56,7 @@ public final class ResourceChecks {
         checkSize(name, "tags", tags.size(), "part", longest);
     }
 
-    static void checkProperties(String name, Map<String, String> properties, int formatLevel) {
+    static void checkProperties(String name, Map<String, String> properties) {
         checkSize(name, "properties", properties.size(), "name", longest(properties.keySet()));
         if (properties.containsKey("")) {
             throw refuse("Resource " + name + " has a property without a name; write name=value.");
@@ -71,10 +70,7 @@ public final class ResourceChecks {
                     + " characters in total and the limit is " + MAX_PROPERTIES_CHARS
                     + "; shorten or remove some, or store a reference to the data.");
         }
-        // Earlier releases replay a longer value, but as the controller they refuse every change of its resource.
-        if (longest(properties.values()) > KnownResources.MAX_NAME_CHARS) {
-            Feature.LONG_PROPERTIES.require(formatLevel);
-        }
+        
     }
 
     private static int longest(Collection<String> texts) {

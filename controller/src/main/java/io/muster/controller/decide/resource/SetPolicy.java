@@ -22,7 +22,6 @@ import io.muster.metadata.image.broker.StoredLists;
 import io.muster.metadata.image.resource.Affinity;
 import io.muster.metadata.image.resource.Resource;
 import io.muster.metadata.image.resource.ResourcePolicy;
-import io.muster.metadata.record.Feature;
 import io.muster.rpc.v1.AlterResourceRequest;
 import io.muster.rpc.v1.CreateResourceReply;
 import io.muster.text.Secrets;
@@ -81,7 +80,7 @@ public record SetPolicy(AlterResourceRequest request) implements AdminCommand<Cr
         }
         FailurePolicies.problem(failures, replicas, old.stateKind(), old.ownership())
                 .ifPresent(refusal()::throwInvalid);
-        Feature.requireFor(failures, image.formatLevel());
+        
         Resource altered = old.with(new ResourcePolicy(
                 replicas,
                 request.hasRequiredTags()
@@ -201,7 +200,7 @@ public record SetPolicy(AlterResourceRequest request) implements AdminCommand<Cr
     private void check(Resource old, Resource altered, MetadataImage image, DecisionContext context) {
         int replicas = altered.replicationFactor();
         ResourceChecks.checkTags(old.name(), altered.requiredTags());
-        ResourceChecks.checkProperties(old.name(), altered.policy().properties(), image.formatLevel());
+        ResourceChecks.checkProperties(old.name(), altered.policy().properties());
         AffinityChecks.problem(image, altered).ifPresent(refusal()::throwConflict);
         if (!StoredLists.isRequiredBy(old)) {
             checkLists(altered, image);

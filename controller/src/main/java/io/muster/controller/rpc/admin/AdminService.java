@@ -294,7 +294,7 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
     public void finalizeFeatures(FinalizeFeaturesRequest request, StreamObserver<ChangeReply> reply) {
         reads.blockingChange(reply, image -> {
             FinalizeLevel change = new FinalizeLevel(request, cluster.software());
-            leaseReach.awaitForLevel(change);
+            
             changes.change(change, request.getOptions(), reply);
         });
     }

@@ -20,8 +20,9 @@ final class FeaturesView {
                 .setFormatLevel(image.formatLevel())
                 .setOffset(image.nextOffset());
         for (Feature feature : Feature.values()) {
-            reply.addFeatures(
-                    FeatureInfo.newBuilder().setFormatLevel(feature.level()).setMeaning(feature.meaning()));
+            if (feature.level() >= LogCodec.OLDEST_RUNNING_LEVEL) {
+reply.addFeatures(FeatureInfo.newBuilder().setFormatLevel(feature.level()).setMeaning(feature.meaning()));
+}
         }
         for (NodeSoftware node : software.nodes(image)) {
             reply.addNodes(

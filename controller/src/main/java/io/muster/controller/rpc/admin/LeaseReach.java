@@ -1,14 +1,12 @@
 package io.muster.controller.rpc.admin;
 
 import io.muster.controller.decide.Sentences;
-import io.muster.controller.decide.cluster.FinalizeLevel;
 import io.muster.controller.runtime.ControllerRuntime;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.log.VoterSeat;
-import io.muster.metadata.record.Feature;
 import io.muster.rpc.v1.DescribeNodeReply;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -39,17 +37,6 @@ final class LeaseReach {
     void awaitForVoters(List<VoterSeat> current, List<VoterSeat> next) {
         if (controller.image().leases().areRenewedByMajority()) {
             await(current, next, "The voters were not changed");
-        }
-    }
-
-    /** The same for the format level from which the voters renew leases. Other obstacles take precedence. */
-    void awaitForLevel(FinalizeLevel change) {
-        MetadataImage image = controller.image();
-        int level = change.level();
-        if (!Feature.MAJORITY_LEASES.isIn(image.formatLevel())
-                && Feature.MAJORITY_LEASES.isIn(level)
-                && change.software().obstacles(image, level).isEmpty()) {
-            await(List.of(), controller.log().seats(), "Format level " + level + " cannot be finalized yet");
         }
     }
 

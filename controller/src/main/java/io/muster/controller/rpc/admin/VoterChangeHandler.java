@@ -16,7 +16,6 @@ import io.muster.error.MusterException;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.log.VoterSeat;
-import io.muster.metadata.record.Feature;
 import io.muster.rpc.v1.CancelVoterChangeRequest;
 import io.muster.rpc.v1.ChangeReply;
 import io.muster.rpc.v1.ChangeVotersRequest;
@@ -58,7 +57,7 @@ final class VoterChangeHandler {
 
     /** Blocks until the change is validated; Raft's part is asynchronous. */
     void change(ChangeVotersRequest request, MetadataImage image, StreamObserver<ChangeReply> reply) {
-        Feature.VOTERS.require(image.formatLevel());
+        
         NodeRights.check(
                 request,
                 controller.log().replication().voters(),

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.muster.controller.decide.Decider;
-import io.muster.controller.decide.cluster.Bootstrap;
 import io.muster.controller.decide.cluster.TickClock;
 import io.muster.controller.decide.membership.Flapping;
 import io.muster.controller.decide.membership.RegisterBroker;
@@ -343,15 +342,10 @@ class DeployTest {
     }
 
     @Test
-    void aVersionIsCheckedAndNotRecordedBelowLevel6() {
+    void aLongVersionIsRefused() {
         assertThatThrownBy(() -> decider.run(new RegisterBroker(registration(1, "x".repeat(250)), false)))
                 .isInstanceOf(MusterException.class)
                 .hasMessageContaining("broker.version is longer than 249");
-        decider = new Decider();
-        decider.run(new Bootstrap("cluster-a", 0, 5, null));
-        join(1, "1");
-        assertThat(decider.broker(1).hasVersion()).isFalse();
-        close(1);
-        assertThat(decider.broker(1).toRecord().getStopRequested()).isFalse();
+        
     }
 }

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.Voters;
 import io.muster.controller.decide.handover.LeaseOver;
-import io.muster.controller.decide.membership.RecordWorkload;
 import io.muster.controller.decide.operation.StartOperation;
 import io.muster.controller.decide.operation.StopCheck;
 import io.muster.controller.decide.resource.AlterResource;
@@ -218,7 +217,7 @@ class HandledResourcesTest {
         create("store", 4, 2, StateKind.STATE_DURABLE);
         decider.settle();
         kill(2);
-        decider.run(new RecordWorkload(1, decider.epoch(1), IDLE.toRecord()));
+        decider.storeWorkload(1, IDLE.toRecord());
         join(3, ALL);
         settleAfterTheReplacementDelay();
         assertThat(decider.partitions())

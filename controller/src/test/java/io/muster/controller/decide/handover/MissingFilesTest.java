@@ -10,7 +10,6 @@ import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.PieceLimits;
 import io.muster.controller.decide.UncleanElections;
 import io.muster.controller.decide.cluster.Bootstrap;
-import io.muster.controller.decide.membership.RecordDataId;
 import io.muster.controller.explain.DataProblems;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.FailurePolicy;
@@ -46,7 +45,9 @@ class MissingFilesTest {
             history.add(applied.batch().getCause().getSentence());
         });
         for (int id = cluster.at(0).replicaCount(); id > 0; id--) {
-            cluster.decider.run(new RecordDataId(id, cluster.decider.epoch(id), "data"));
+            if (cluster.decider.broker(id).dataId().isEmpty()) {
+cluster.decider.storeDataId(id, "data");
+}
             cluster.kill(id);
         }
         reports = new FakeReports(cluster);
@@ -96,9 +97,7 @@ class MissingFilesTest {
     void anUncleanStopBeforeTheLastWriteExplainsNothing() {
         DurableCluster running = DurableCluster.replicated(3, 1);
         running.written(running.at(0).leaderEpoch());
-        List.of(1, 2, 3)
-                .forEach(id -> running.decider.run(
-                        new RecordDataId(id, running.decider.epoch(id), DataIds.afterUncleanStop("data", "old"))));
+        List.of(1, 2, 3).forEach(id -> running.decider.storeDataId(id, DataIds.afterUncleanStop("data", "old")));
         stop(running);
         List.of(1, 2).forEach(id -> restart(id, false, false));
         restart(3, false, true);
@@ -244,10 +243,9 @@ class MissingFilesTest {
         assertThat(history).anyMatch(sentence -> sentence.contains("1 partition resumed without listed files"));
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {6, 8})
-    void theLastReadyReplicaIsRememberedIfItRestartsDuringAHandOver(int formatLevel) {
-        Decider decider = startTwoReplicas(formatLevel);
+    @Test
+    void theLastReadyReplicaIsRememberedIfItRestartsDuringAHandOver() {
+        Decider decider = startTwoReplicas();
         reports = new FakeReports(cluster);
         int old = cluster.at(0).leader();
         int last = 3 - old;
@@ -272,7 +270,7 @@ class MissingFilesTest {
     /** The reporting broker stays fenced until the correction, and that release may take an hour. */
     @Test
     void aCorrectionDoesNotWaitForTheReleaseOfARunningBroker() {
-        startTwoReplicas(6);
+        startTwoReplicas();
         int old = cluster.at(0).leader();
         int last = 3 - old;
         cluster.loseData(old);
@@ -286,9 +284,9 @@ class MissingFilesTest {
                 .isTrue();
     }
 
-    private Decider startTwoReplicas(int formatLevel) {
+    private Decider startTwoReplicas() {
         Decider decider = new Decider();
-        decider.run(new Bootstrap("cluster-a", 0, formatLevel, null));
+        decider.run(new Bootstrap("cluster-a"));
         List.of(1, 2).forEach(id -> decider.join(Decider.record(id, "", 100, "first-" + id)));
         cluster = new DurableCluster(decider, 1, 2, FailurePolicy.newBuilder());
         return decider;

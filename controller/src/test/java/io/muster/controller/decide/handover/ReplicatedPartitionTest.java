@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.muster.controller.decide.Decider;
-import io.muster.controller.decide.membership.RecordDataId;
 import io.muster.controller.decide.resource.CreateResource;
 import io.muster.controller.decide.suspicion.Parking;
 import io.muster.controller.decide.suspicion.ReportLeads;
@@ -94,8 +93,7 @@ class ReplicatedPartitionTest {
 
     private void nameData() {
         for (int id : List.of(a, b, c)) {
-            assertThat(cluster.decider.run(new RecordDataId(id, cluster.decider.epoch(id), "data")))
-                    .isTrue();
+            cluster.decider.storeDataId(id, "data");
         }
     }
 

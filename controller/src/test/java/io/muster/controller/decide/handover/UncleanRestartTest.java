@@ -4,7 +4,6 @@ import static io.muster.metadata.image.PartitionState.NONE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.controller.decide.Decider;
-import io.muster.controller.decide.membership.RecordDataId;
 import io.muster.metadata.image.DataIds;
 import io.muster.rpc.v1.CopyReport;
 import io.muster.rpc.v1.CopyReport.Presence;
@@ -30,7 +29,7 @@ class UncleanRestartTest {
         cluster = running;
         reports = new FakeReports(cluster);
         for (int id = cluster.at(0).replicaCount(); id > 0; id--) {
-            cluster.decider.run(new RecordDataId(id, cluster.decider.epoch(id), "data"));
+            cluster.decider.storeDataId(id, "data");
             cluster.kill(id);
         }
     }

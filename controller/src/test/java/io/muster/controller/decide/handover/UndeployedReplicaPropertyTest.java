@@ -6,9 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.cluster.Bootstrap;
-import io.muster.controller.decide.cluster.ClusterSoftware;
-import io.muster.controller.decide.cluster.FinalizeLevel;
-import io.muster.controller.decide.membership.RecordWorkload;
 import io.muster.controller.placement.CopyReports;
 import io.muster.controller.placement.Evidence;
 import io.muster.log.v1.FailurePolicy;
@@ -19,7 +16,6 @@ import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.HandledResources;
 import io.muster.rpc.v1.CopyReport;
 import io.muster.rpc.v1.CopyReport.Presence;
-import io.muster.rpc.v1.FinalizeFeaturesRequest;
 import io.muster.rpc.v1.ReadyChange;
 import io.muster.rpc.v1.Registration;
 import io.muster.rpc.v1.ReplicaPosition;
@@ -86,21 +82,19 @@ class UndeployedReplicaPropertyTest {
             random = new Random(seed * 0x9E3779B97F4A7C15L);
             steps.add("seed " + seed);
             boolean isUpgraded = random.nextInt(3) == 0;
-            decider.run(new Bootstrap("cluster-a", 0, isUpgraded ? 6 : 8, null));
+            decider.run(new Bootstrap("cluster-a"));
             IDS.forEach(id -> nodes.put(id, new Node()));
             node(3).code = random.nextBoolean() ? OLD : HandledResources.NONE;
             node(2).code = random.nextInt(3) == 0 ? OLD : HandledResources.ALL;
-            IDS.forEach(id -> decider.join(process(id)));
+            // A log from below format level 7 has elected its leaders without knowing the workloads.
+IDS.forEach(id -> decider.join(isUpgraded ? process(id).toBuilder().clearWorkload().build() : process(id)));
             cluster = new DurableCluster(
                     decider,
                     1,
                     3,
                     FailurePolicy.newBuilder().setReplicated(true).setMinReady(1 + random.nextInt(3)));
             if (isUpgraded) {
-                decider.run(new FinalizeLevel(
-                        FinalizeFeaturesRequest.getDefaultInstance(), new ClusterSoftware(Set.of(), List.of())));
-                IDS.forEach(id -> decider.run(
-                        new RecordWorkload(id, decider.epoch(id), node(id).code.toRecord())));
+                IDS.forEach(id -> decider.storeWorkload(id, node(id).code.toRecord()));
             }
             steps.add("upgraded " + isUpgraded + " " + describe());
             decider.reports(this, this);

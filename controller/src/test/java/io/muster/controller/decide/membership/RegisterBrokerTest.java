@@ -1,5 +1,7 @@
 package io.muster.controller.decide.membership;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import io.muster.log.v1.BrokerWorkload;
 import static io.muster.controller.decide.Refusals.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -138,6 +140,14 @@ class RegisterBrokerTest {
     }
 
     /** Found by the model: the earlier process's message outlived it, and the later one's work would have been granted on. */
+    @Test
+    void aProcessThatRegisteredBeforeTheRaiseMustRestart() {
+        Decider raised = Decider.cluster(1);
+        Registration same = Decider.record(1).toBuilder().setWorkload(BrokerWorkload.getDefaultInstance()).build();
+
+        assertThatThrownBy(() -> raised.run(new RegisterBroker(same, false))).hasMessageContaining("Restart it");
+    }
+
     @Test
     void aLateRegistrationOfAnEarlierProcessTakesNothingFromALaterOne() {
         decider.create("orders", 9, 2);

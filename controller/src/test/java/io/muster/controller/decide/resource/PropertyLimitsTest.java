@@ -51,13 +51,6 @@ class PropertyLimitsTest {
     }
 
     @Test
-    void aLongValueWaitsUntilNoEarlierReleaseCanBeTheController() {
-        ResourceChecks.checkProperties("task", Map.of("sql", "x".repeat(249)), 5);
-        assertThatThrownBy(() -> ResourceChecks.checkProperties("task", Map.of("sql", "x".repeat(250)), 5))
-                .hasMessageContaining("needs format level 6");
-    }
-
-    @Test
     void theSentenceStaysShortAndShowsTheChange() {
         create(Map.of("a", "x".repeat(5_000), "m", "1", "z", "x".repeat(5_000)));
 

@@ -1,5 +1,6 @@
 package io.muster.controller.rpc.feed;
 
+import io.muster.metadata.record.LogCodec;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -243,8 +244,7 @@ class FeedServiceTest {
             this.image = known;
             FeedServiceGrpc.newStub(voter.channel)
                     .watch(
-                            WatchRequest.newBuilder()
-                                    .setClusterId(cluster)
+                            WatchRequest.newBuilder().setMaxFormatLevel(LogCodec.NEWEST_LEVEL).setClusterId(cluster)
                                     .setFromOffset(from)
                                     .setWatcher("test")
                                     .build(),

@@ -8,7 +8,6 @@ import io.muster.controller.decide.resource.CreateResource;
 import io.muster.controller.rpc.LocalVoter;
 import io.muster.log.v1.Batch;
 import io.muster.log.v1.CauseKind;
-import io.muster.log.v1.FailurePolicy;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.resource.Resource;
 import io.muster.metadata.record.LogCodec;
@@ -33,38 +32,23 @@ class WatchFormatTest {
     void concurrentWatchersGetSnapshotsOfTheirOwnLevels() throws IOException {
         try (LocalVoter voter = start(NO_BATCH)) {
             List<Iterator<WatchReply>> watches = Stream.of(
-                            named("a client for routes"),
-                            named("a routes client"),
-                            named("a client for routes").setMaxFormatLevel(3),
-                            named("node 4 for its routes"),
+                            named("0.5.0").setMaxFormatLevel(LogCodec.OLDEST_RUNNING_LEVEL),
                             named("a later release").setMaxFormatLevel(LogCodec.NEWEST_LEVEL + 1))
                     .map(request -> watch(voter, request))
                     .toList();
 
             assertThat(watches.stream().map(watch -> snapshot(watch).formatLevel()))
-                    .containsExactly(2, 5, 3, 5, LogCodec.NEWEST_LEVEL);
-        }
-    }
-
-    @Test
-    void batchesAreConvertedForEachWatcher() throws IOException {
-        try (LocalVoter voter = start(EVERY_BATCH)) {
-            assertThat(releaseTimeouts(watch(voter, named("a client for routes"))))
-                    .containsExactly(0L);
-            assertThat(releaseTimeouts(watch(voter, named("a routes client")))).containsExactly(60_000L);
+                    .containsExactly(LogCodec.OLDEST_RUNNING_LEVEL, LogCodec.NEWEST_LEVEL);
         }
     }
 
     @Test
     void aBackupStartsWithACurrentUnconvertedSnapshot() throws IOException {
         try (LocalVoter voter = start(EVERY_BATCH)) {
-            for (WatchRequest.Builder request :
-                    List.of(named("a backup"), named("other").setBackup(true).setMaxFormatLevel(2))) {
-                MetadataImage image = snapshot(watch(voter, request));
+            MetadataImage image = snapshot(watch(voter, named("backup").setBackup(true).setMaxFormatLevel(2)));
 
-                assertThat(image.formatLevel()).isEqualTo(LogCodec.NEWEST_LEVEL);
-                assertThat(image.resource("orders")).isPresent();
-            }
+assertThat(image.formatLevel()).isEqualTo(LogCodec.NEWEST_LEVEL);
+assertThat(image.resource("orders")).isPresent();
         }
     }
 
@@ -110,7 +94,7 @@ class WatchFormatTest {
     @Test
     void aLevelBelowTheOldestIsRejected() throws IOException {
         try (LocalVoter voter = start(EVERY_BATCH)) {
-            for (int level : List.of(-1, 1)) {
+            for (int level : List.of(-1, 0, LogCodec.OLDEST_RUNNING_LEVEL - 1)) {
                 assertThatThrownBy(watch(voter, named("test").setMaxFormatLevel(level))::next)
                         .hasMessageContainingAll("INVALID_ARGUMENT", "max_format_level is " + level);
             }
@@ -125,7 +109,7 @@ class WatchFormatTest {
                 .setName("orders")
                 .setPartitions(1)
                 .setReplicas(1)
-                .setFailures(FailurePolicy.newBuilder().setReleaseTimeoutMs(60_000))
+                
                 .build())));
         return voter;
     }
@@ -144,13 +128,5 @@ class WatchFormatTest {
         SnapshotStream.Reader reader = new SnapshotStream.Reader("The first reply");
         reader.add(watch.next().getSnapshot().getData());
         return reader.finish();
-    }
-
-    private static List<Long> releaseTimeouts(Iterator<WatchReply> watch) {
-        return watch.next().getBatches().getBatchesList().stream()
-                .flatMap(batch -> batch.getRecordsList().stream())
-                .filter(record -> record.hasResource())
-                .map(record -> record.getResource().getFailures().getReleaseTimeoutMs())
-                .toList();
     }
 }

@@ -1,7 +1,6 @@
 package io.muster.client.locate;
 
 import io.grpc.ManagedChannel;
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.muster.client.transport.Channels;
 import io.muster.client.transport.ErrorStatus;
@@ -10,13 +9,11 @@ import io.muster.error.MusterException;
 import io.muster.net.HostPort;
 import io.muster.rpc.v1.ConnectionPath;
 import io.muster.rpc.v1.DescribeNodeReply;
-import io.muster.rpc.v1.DescribeNodeRequest;
 import io.muster.rpc.v1.DumpNodeRequest;
 import io.muster.rpc.v1.InspectNodeRequest;
 import io.muster.rpc.v1.InspectionServiceGrpc;
 import io.muster.rpc.v1.NodeDump;
 import io.muster.rpc.v1.NodeList;
-import io.muster.rpc.v1.NodeServiceGrpc;
 import io.muster.rpc.v1.NodeStatus;
 import io.muster.rpc.v1.Timeline;
 import io.muster.task.Threads;
@@ -153,17 +150,10 @@ public final class NodeSurvey {
                             .withDeadlineAfter(limitMs, TimeUnit.MILLISECONDS)
                             .inspectNode(request);
                 } catch (StatusRuntimeException e) {
-                    if (e.getStatus().getCode() != Status.Code.UNIMPLEMENTED) {
-                        connectFailed.set(CallFailure.isConnectFailure(e, channel));
-                        throw e;
-                    }
-                    // an earlier version, during an upgrade
-                    return statusOf(NodeServiceGrpc.newBlockingStub(channel)
-                                    .withDeadlineAfter(limitMs, TimeUnit.MILLISECONDS)
-                                    .describeNode(DescribeNodeRequest.getDefaultInstance()))
-                            .build();
-                }
-            });
+                    connectFailed.set(CallFailure.isConnectFailure(e, channel));
+throw e;
+}
+});
             return new Inspection(status, false);
         } catch (MusterException | IllegalArgumentException e) {
             NodeStatus failed = NodeStatus.newBuilder()

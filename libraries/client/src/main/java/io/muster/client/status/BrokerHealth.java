@@ -7,12 +7,12 @@ import io.muster.text.OneLine;
 import java.util.Comparator;
 import java.util.Optional;
 
-/** Reads a broker's observed status. A controller of an earlier release sends none; the state in the log then applies. Stateless. */
+/** Reads a broker's observed status.  Stateless. */
 public final class BrokerHealth {
     private BrokerHealth() {}
 
     public static boolean isUp(BrokerInfo broker) {
-        return broker.hasObserved() ? broker.getObserved().getUp() : broker.getState() == BrokerState.UNFENCED;
+        return broker.getObserved().getUp();
     }
 
     /** A resource that the running broker has never served, although another one has since it failed. That stops a deploy. */

@@ -40,7 +40,7 @@ public final class Findings {
     private static final int NAMED = 5;
     private static final double DISK_FREE_MIN = 0.1;
     private static final double DISK_BYTES_ENOUGH = 5e9;
-    private static final long CERTIFICATE_MS_MIN = Duration.ofDays(7).toMillis();
+    
     /** Every move has a replica that is not ready yet. */
     private static final long NOT_READY_MS_MAX = Duration.ofMinutes(30).toMillis();
 
@@ -133,9 +133,9 @@ public final class Findings {
 
     private void brokers(ClusterStatus cluster) {
         if (!cluster.getFencingHold().isEmpty()) {
-            // A controller without observed status is of a release whose hold stops failover.
+            
             add(
-                    cluster.hasObserved() ? WARNING : CRITICAL,
+                    WARNING,
                     cluster.getFencingHold(),
                     "muster brokers list",
                     "MusterFencingHeld");
@@ -408,7 +408,7 @@ public final class Findings {
                 "MusterDiskFull");
         warn(
                 nodes,
-                node -> node.getCertificateEndMs() > 0 && nowMs > certificateWarningMs(node),
+                node -> node.getCertificateEndMs() > 0 && nowMs > node.getCertificateWarningMs(),
                 "will soon need a new certificate, or a new authority.",
                 "MusterCertificateExpires");
         warn(nodes, node -> node.getDifferencesCount() > 0, "found settings that differ between nodes.", "");
@@ -422,13 +422,6 @@ public final class Findings {
                 node -> node.getSlowLookupsCount() > 0,
                 "reported slow DNS lookups of the " + named("name", slowNames) + ". Check the name servers.",
                 "");
-    }
-
-    /** Nodes of earlier versions report only the end. */
-    private static long certificateWarningMs(NodeStatus node) {
-        return node.getCertificateWarningMs() > 0
-                ? node.getCertificateWarningMs()
-                : node.getCertificateEndMs() - CERTIFICATE_MS_MIN;
     }
 
     private void warn(List<NodeStatus> nodes, Predicate<NodeStatus> isWrong, String what, String runbook) {

@@ -24,7 +24,7 @@ import java.util.function.ToIntFunction;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
-/** The findings that follow from the observed status. A controller of an earlier release yields none. Pure. */
+/** The findings that follow from the observed status.  Pure. */
 final class ObservedFindings {
     /** One long pause causes a single lapse. */
     private static final int LAPSES_MIN = 3;

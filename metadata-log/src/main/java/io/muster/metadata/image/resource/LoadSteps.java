@@ -4,8 +4,8 @@ import java.util.Arrays;
 import java.util.stream.IntStream;
 
 /**
- * The steps in which the load of a partition is recorded, in hundredths of a normal partition. There are eight for each doubling. Below
- * format level 8, only the <em>coarse</em> ones exist: a normal partition times a power of two. Stateless.
+ * The steps in which the load of a partition is recorded, in hundredths of a normal partition. There are eight for each doubling. A record
+ * also has the nearest <em>coarse</em> one: a normal partition times a power of two. Stateless.
  */
 public final class LoadSteps {
     /** What counts when the application says nothing. */
@@ -23,7 +23,7 @@ public final class LoadSteps {
     /** A step is kept until the load is this many times as large or as small. */
     private static final double HYSTERESIS = 1.2;
 
-    private static final double COARSE_HYSTERESIS = 1.7;
+    
 
     private LoadSteps() {}
 
@@ -56,15 +56,6 @@ public final class LoadSteps {
      * @param load as measured, in hundredths
      */
     public static int next(int present, double load) {
-        return isWithin(HYSTERESIS, present, load) ? present : nearest(load);
-    }
-
-    /** As {@link #next}, among the coarse steps. */
-    public static int nextCoarse(int present, double load) {
-        return isWithin(COARSE_HYSTERESIS, present, load) ? present : nearestCoarse(load);
-    }
-
-    private static boolean isWithin(double factor, int step, double load) {
-        return load < step * factor && load > step / factor;
+        return load < present * HYSTERESIS && load > present / HYSTERESIS ? present : nearest(load);
     }
 }
