@@ -276,11 +276,7 @@ public final class Rig implements AutoCloseable {
         public void send(Register.Builder register) {
             session.onMessage(
                     SessionUp.newBuilder()
-                            .setRegister(register.setClusterId(CLUSTER)
-                                    .setEnforcesReleaseTimeout(true)
-                                    .setReportsStatus(true)
-                                    .setAgreesToHandOvers(true)
-                                    .setBroker(broker(id, "i" + id)))
+                            .setRegister(register.setClusterId(CLUSTER).setBroker(broker(id, "i" + id)))
                             .build(),
                     nowNs);
         }

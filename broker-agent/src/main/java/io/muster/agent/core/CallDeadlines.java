@@ -6,7 +6,6 @@ import io.muster.agent.core.port.Callback;
 import io.muster.agent.core.port.CallbackKind;
 import io.muster.logging.SafeLogger;
 import io.muster.rpc.v1.LeadReport;
-import io.muster.rpc.v1.Registered;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -53,7 +52,6 @@ final class CallDeadlines {
     /** The lowest id of the calls that have returned since the last check. */
     private final Map<CallQueue, Long> returned = new HashMap<>();
 
-    private boolean controllerRetries;
     private boolean hasSucceededLate;
     private long nextNs = Nanos.NEVER;
 
@@ -66,11 +64,6 @@ final class CallDeadlines {
         this.timeouts = new CallTimeouts(settings);
         this.isQueued = isQueued;
         this.predecessors = predecessors;
-    }
-
-    /** A controller of an earlier release would park a partition that is slow everywhere, so under it a start has no deadline. */
-    void registered(Registered answer) {
-        controllerRetries = answer.getRetriesFailedLeads();
     }
 
     /** The replica has taken a step. */
@@ -177,7 +170,7 @@ final class CallDeadlines {
         if (replica.isReleasing()) {
             wait.isOverdue =
                     wait.seconds > replica.target().releaseTimeout(releaseTime).toSeconds() + RELEASE_GRACE_SECONDS;
-        } else if (controllerRetries) {
+        } else {
             CallTimeouts.Timeout timeout = timeouts.of(replica, call);
             wait.isOverdue = stalledMs(wait) >= timeouts.inForceMs(timeout);
             wait.miss = wait.isOverdue ? new Miss(timeout, timeouts.inForceMs(timeout)) : null;

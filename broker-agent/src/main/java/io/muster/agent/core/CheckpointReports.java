@@ -9,10 +9,8 @@ import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.metadata.image.Checkpoint;
 import io.muster.metadata.image.MetadataImage;
-import io.muster.metadata.record.Feature;
 import io.muster.rpc.v1.CheckpointResults;
 import io.muster.rpc.v1.CheckpointSave;
-import io.muster.rpc.v1.Registered;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -62,14 +60,6 @@ final class CheckpointReports {
         }
     }
 
-    private enum Session {
-        /** A deposed controller could answer while an earlier attempt may still commit, so saves wait for a confirmed heartbeat. */
-        UNCONFIRMED,
-        STORES,
-        /** The controller is of a release before format level 8. */
-        TOO_OLD
-    }
-
     private final Executor stages;
     private final Map<Partition, Saves> byPartition = new LinkedHashMap<>();
     private final Map<Long, Saves> inFlight = new LinkedHashMap<>();
@@ -82,8 +72,9 @@ final class CheckpointReports {
     /** By result, which merged saves share; oldest first. */
     private final Map<CompletableFuture<Void>, Long> pendingSinceNs = new LinkedHashMap<>();
 
-    private Session session = Session.UNCONFIRMED;
-    private boolean controllerStores;
+    /** A deposed controller could answer while an earlier attempt may still commit, so saves wait for a confirmed heartbeat. */
+    private boolean isConfirmed;
+
     private long lastSequence;
     private long rejectedSaves;
     private int ordinaryBytes;
@@ -242,15 +233,14 @@ final class CheckpointReports {
 
     // ---- the session
 
-    void registered(Registered answer) {
-        session = Session.UNCONFIRMED;
-        controllerStores = answer.getStoresCheckpoints();
+    void registered() {
+        isConfirmed = false;
         repeats.addAll(inFlight.values());
     }
 
     /** The controller has confirmed a heartbeat of this session. */
     void confirmed() {
-        session = controllerStores ? Session.STORES : Session.TOO_OLD;
+        isConfirmed = true;
     }
 
     /**
@@ -259,8 +249,8 @@ final class CheckpointReports {
      * @param out sends on the open session
      * @return the replicas whose save has ended without being sent
      */
-    List<LocalReplica> send(Consumer<List<CheckpointSave>> out, int formatLevel) {
-        if (session == Session.UNCONFIRMED || (repeats.isEmpty() && urgent.isEmpty() && ordinary.isEmpty())) {
+    List<LocalReplica> send(Consumer<List<CheckpointSave>> out) {
+        if (!isConfirmed || (repeats.isEmpty() && urgent.isEmpty() && ordinary.isEmpty())) {
             return List.of();
         }
         List<CheckpointSave> rows = new ArrayList<>();
@@ -275,13 +265,7 @@ final class CheckpointReports {
                 launch(next, rows, ended);
             }
         }
-        if (session == Session.TOO_OLD) {
-            ended.addAll(received(CheckpointResults.newBuilder()
-                    .addAllRejected(
-                            rows.stream().map(CheckpointSave::getSequence).toList())
-                    .setRejection(Feature.CHECKPOINTS.missingIn(formatLevel))
-                    .build()));
-        } else if (!rows.isEmpty()) {
+        if (!rows.isEmpty()) {
             out.accept(rows);
         }
         return ended;

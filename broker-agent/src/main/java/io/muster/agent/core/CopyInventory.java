@@ -60,13 +60,10 @@ final class CopyInventory {
         return forgotten;
     }
 
-    /** A session begins. Returns the replicas that stop waiting, because a controller of an earlier release corrects nothing. */
-    List<LocalReplica> registered(Registered answer) {
+    /** A session begins. */
+    void registered(Registered answer) {
         session = answer;
         unsent.addAll(reports.keySet());
-        List<LocalReplica> released = answer.getReadsCopyReports() ? List.of() : List.copyOf(awaitingCorrection);
-        released.forEach(replica -> Objects.requireNonNull(replica.copy()).stopAwaitingCorrection());
-        return released;
     }
 
     /** Gives a durable replica its copy, unless it has one. */
@@ -118,9 +115,7 @@ final class CopyInventory {
                     unlisted.size());
         }
         findVanished(replicas.values());
-        if (session.getReadsCopyReports()) {
-            findMissing(replicas.values());
-        }
+        findMissing(replicas.values());
     }
 
     private void findVanished(Collection<LocalReplica> replicas) {

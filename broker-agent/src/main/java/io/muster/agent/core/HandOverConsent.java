@@ -8,8 +8,6 @@ import io.muster.agent.core.port.OwnershipHandle;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.rpc.v1.HandOverRequest;
 import io.muster.rpc.v1.Heartbeat;
-import io.muster.rpc.v1.Registered;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -46,7 +44,6 @@ final class HandOverConsent {
     private final List<Long> unsent = new ArrayList<>();
     private Map<PartitionKey, Request> requests = Map.of();
     private long nextNs = Nanos.NEVER;
-    private boolean acceptsOffers;
     private boolean hasNewOffer;
 
     /** @param canDelay see {@link AgentOutputs#canDelayActions} */
@@ -54,10 +51,6 @@ final class HandOverConsent {
         this.clock = clock;
         this.canDelay = canDelay;
         this.limits = limits;
-    }
-
-    void registered(Registered answer) {
-        acceptsOffers = answer.getAcceptsHandOverOffers();
     }
 
     /** Replaces the requests. The next {@link #takeDue} returns their partitions. */
@@ -107,13 +100,9 @@ final class HandOverConsent {
         }
     }
 
-    /** A controller of an earlier release knows only agreements, and cancels a hand-over one minute after the release timeout. */
     private void ask(Request request, HandOverGate gate, ReplicaTarget target) {
-        Duration limit = limits.get().action(target);
-        Duration earlierLimit = limits.get().release(target).plusSeconds(30);
         request.asked = gate;
-        request.isAgreed = gate.request(acceptsOffers || limit.compareTo(earlierLimit) < 0 ? limit : earlierLimit)
-                || (!acceptsOffers && gate.offers());
+        request.isAgreed = gate.request(limits.get().action(target));
         hasNewOffer |= request.offers();
     }
 

@@ -98,16 +98,6 @@ final class LocalCopy {
         return presence == Presence.MISSING;
     }
 
-    /** Of a replicated partition; otherwise 0. */
-    long version() {
-        return state == null ? 0 : state.version();
-    }
-
-    /** True if the image does not rely on this copy, and no admission that was proposed at {@code version} can be committed. */
-    boolean isIncompleteAfter(long version) {
-        return !isComplete && (state == null || !state.resource().isReplicated() || state.version() > version);
-    }
-
     void dropped() {
         beforeDrop = presence;
         presence = Presence.ABSENT;
@@ -139,10 +129,6 @@ final class LocalCopy {
     /** The metadata waits for this replica's files to return. */
     boolean awaitsFiles() {
         return awaitsFiles;
-    }
-
-    void stopAwaitingCorrection() {
-        awaitsCorrection = false;
     }
 
     boolean awaitsCorrection() {

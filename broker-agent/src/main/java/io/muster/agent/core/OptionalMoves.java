@@ -1,7 +1,7 @@
 package io.muster.agent.core;
 
 import io.muster.agent.Partition;
-import io.muster.rpc.v1.LeaseRenewal;
+import io.muster.rpc.v1.OptionalReleases;
 import io.muster.rpc.v1.PartitionRefs;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -15,16 +15,16 @@ final class OptionalMoves {
     private final Set<PartitionKey> draining = new HashSet<>();
     /** A hand-over that leaves the list may have been cancelled. Only an image with the offset of that answer tells. */
     private final Map<PartitionKey, Long> unlistedAt = new HashMap<>();
-    /** The answer covers every revoke below this offset. A controller of an earlier release has no optional hand-overs at any offset. */
+    /** The answer covers every revoke below this offset. */
     private long offset = Long.MAX_VALUE;
 
     /** @param appliedOffset the next offset of this broker's image */
-    void update(LeaseRenewal renewal, long appliedOffset) {
-        offset = renewal.hasOptionalReleases() ? renewal.getOptionalReleases().getOffset() : Long.MAX_VALUE;
+    void update(OptionalReleases answer, long appliedOffset) {
+        offset = answer.getOffset();
         optional.forEach(key -> unlistedAt.put(key, offset));
-        unlistedAt.values().removeIf(at -> at <= appliedOffset || !renewal.hasOptionalReleases());
-        replace(optional, renewal.getOptionalReleases().getPartitionsList());
-        replace(draining, renewal.getOptionalReleases().getDrainingList());
+        unlistedAt.values().removeIf(at -> at <= appliedOffset);
+        replace(optional, answer.getPartitionsList());
+        replace(draining, answer.getDrainingList());
     }
 
     private static void replace(Set<PartitionKey> keys, List<PartitionRefs> listed) {

@@ -95,18 +95,15 @@ final class ReplicaSteps {
     }
 
     /** A session begins. */
-    void registered(Registered answer, long nowNs) {
-        deadlines.registered(answer);
-        ownerships.checkpoints().registered(answer);
-        reports.consent().registered(answer);
-        reports.losses().registered(answer);
-        reports.vitals().rollout().registered(answer);
-        convergeAll(inventory.registered(answer), nowNs);
+    void registered(Registered answer) {
+        ownerships.checkpoints().registered();
+        reports.losses().registered();
+        inventory.registered(answer);
     }
 
     /** The controller has said which hand-overs serve balance or a drain. */
     void renewed(LeaseRenewal renewal, long appliedOffset, long nowNs) {
-        ownerships.timeouts().optional().update(renewal, appliedOffset);
+        ownerships.timeouts().optional().update(renewal.getOptionalReleases(), appliedOffset);
         convergeAll(waits.takeWaiting(), nowNs);
     }
 

@@ -14,8 +14,6 @@ import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.broker.HandledResources;
 import io.muster.rpc.v1.FailedPartition;
-import io.muster.rpc.v1.LeaseRenewal;
-import io.muster.rpc.v1.Registered;
 import io.muster.rpc.v1.RolloutEvidence;
 import io.muster.rpc.v1.RolloutStatus;
 import io.muster.rpc.v1.RolloutStatus.State;
@@ -68,7 +66,6 @@ final class RolloutGate {
     private RolloutStatus status;
     private RolloutEvidence evidence = RolloutEvidence.getDefaultInstance();
     private Start start = Start.UNDECIDED;
-    private boolean controllerJudges;
     private boolean isInMaintenance;
     private boolean wasOpen;
     private long offset;
@@ -177,33 +174,14 @@ final class RolloutGate {
 
     // ---- the controller
 
-    void registered(Registered answer) {
-        controllerJudges = answer.getJudgesRollouts();
-    }
-
-    void renewed(LeaseRenewal renewal, long nowNs) {
-        RolloutVerdict verdict = renewal.getRollout();
+    void renewed(RolloutVerdict verdict, long nowNs) {
         isInMaintenance = verdict.getInMaintenance();
         if (start == Start.UNDECIDED) {
-            start = controllerJudges ? verdict.getStart() : Start.ROLLING;
+            start = verdict.getStart();
         }
-        if (controllerJudges) {
-            failures.judged(verdict.getFailuresList(), nowNs);
-            pending.judged(verdict.getPendingList());
-        } else {
-            judgeWithoutVerdict(renewal);
-        }
+        failures.judged(verdict.getFailuresList(), nowNs);
+        pending.judged(verdict.getPendingList());
         checkAtNs = Long.MIN_VALUE;
-    }
-
-    /** A controller of an earlier release knows only the evidence of {@link NeverServedResources}. */
-    private void judgeWithoutVerdict(LeaseRenewal renewal) {
-        for (Failure failure : failures.all()) {
-            failure.failedBefore |= !failure.isJudged;
-            failure.isJudged = true;
-            failure.worksElsewhere |= renewal.getServedElsewhereList().contains(failure.partition.resourceId());
-        }
-        failures.removeIf(failure -> renewal.getDeletedResourcesList().contains(failure.partition.resourceId()));
     }
 
     // ---- the decision

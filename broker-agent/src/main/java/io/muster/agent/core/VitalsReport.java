@@ -4,6 +4,7 @@ import io.muster.agent.Partition;
 import io.muster.agent.core.base.AgentSettings;
 import io.muster.agent.core.base.ApplicationText;
 import io.muster.agent.core.base.Nanos;
+import io.muster.agent.core.session.CapabilityFlags;
 import io.muster.rpc.v1.BrokerVitals;
 import io.muster.rpc.v1.ControllerFailures;
 import io.muster.rpc.v1.RolloutEvidence;
@@ -115,14 +116,13 @@ final class VitalsReport {
 
     void fill(StatusUpdate.Builder update, long nowNs) {
         retries.retain(id -> neverServed.isRetried(id) || rollout.isOnTrial(id));
-        BrokerVitals vitals = jobs.addTo(space.toBuilder())
+        BrokerVitals vitals = jobs.addTo(CapabilityFlags.addTo(space.toBuilder()))
                 .setRecentLapses(countSince(lapsesNs, nowNs - LAPSE_WINDOW_NS))
                 .setLongestRenewalGapMs(longestGapMs(nowNs))
                 .setRecentOverlaps(countSince(overlapsNs, nowNs - OVERLAP_WINDOW_NS))
                 .setRecentGiveUps(countSince(giveUpsNs, nowNs - GIVE_UP_WINDOW_NS))
                 .addAllNeverServed(neverServed.report(nowNs))
                 .setRollout(rollout.status())
-                .setHonorsCodeTags(true)
                 .setLastGiveUp(giveUpsNs.isEmpty() ? "" : lastGiveUp)
                 .build();
         if (sent == null && ofController.getFailuresCount() + ofController.getPendingCount() > 0) {

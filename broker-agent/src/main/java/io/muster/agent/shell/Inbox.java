@@ -9,7 +9,6 @@ import io.muster.agent.rpc.SessionClient;
 import io.muster.client.feed.FeedListener;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
-import io.muster.rpc.v1.LeaseRenewal;
 import io.muster.rpc.v1.SessionDown;
 import io.muster.task.ComputeSlots;
 import java.util.List;
@@ -40,9 +39,6 @@ final class Inbox implements SessionClient.Events, FeedListener {
         void to(AgentCore core, long nowNs);
     }
 
-    /** A renewal, and the stream that delivered it. */
-    record Renewed(long stream, @Nullable LeaseRenewal renewal) {}
-
     private final Queue<Input> session = new ConcurrentLinkedQueue<>();
     private final Queue<Input> urgent = new ConcurrentLinkedQueue<>();
     private final Queue<Input> others = new ConcurrentLinkedQueue<>();
@@ -56,7 +52,6 @@ final class Inbox implements SessionClient.Events, FeedListener {
     private final Semaphore feedRoom = new Semaphore(MAX_FEED_STEPS);
     private volatile boolean hurries;
     private volatile boolean closed;
-    private volatile Renewed newestRenewal = new Renewed(0, null);
 
     Inbox(ComputeSlots slots) {
         this.slot = slots.slot(news::release);
@@ -87,10 +82,6 @@ final class Inbox implements SessionClient.Events, FeedListener {
     /** True if an event of the session waits. Timeouts of the session must not be checked before it is taken. */
     boolean hasSessionInput() {
         return !session.isEmpty();
-    }
-
-    Renewed newestRenewal() {
-        return newestRenewal;
     }
 
     /** The next input; null if none arrives within {@code waitNs}. */
@@ -161,9 +152,6 @@ final class Inbox implements SessionClient.Events, FeedListener {
 
     @Override
     public void received(long stream, SessionDown message) {
-        if (message.hasRenewal()) {
-            newestRenewal = new Renewed(stream, message.getRenewal());
-        }
         addSession((core, nowNs) -> core.received(stream, message, nowNs));
     }
 

@@ -88,8 +88,7 @@ final class SessionTimer implements AutoCloseable {
 
     private void keepSession() {
         if (isAgentBusy()) {
-            Inbox.Renewed newest = inbox.newestRenewal();
-            core.keepAlive(newest.stream(), newest.renewal(), clock.getAsLong());
+            core.keepAlive(clock.getAsLong());
         }
         voters.maintain(System.nanoTime());
         if (!voters.isIdle()) {

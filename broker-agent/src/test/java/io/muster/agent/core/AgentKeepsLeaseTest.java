@@ -107,7 +107,7 @@ class AgentKeepsLeaseTest {
         Ownership ownership = rig.owned();
         for (int i = 0; i < 40; i++) {
             rig.freeze(250);
-            rig.core.keepAlive(rig.stream, null, rig.nowNs);
+            rig.core.keepAlive(rig.nowNs);
             rig.core.requestLeaseIfDue(rig.nowNs);
             rig.core.promised(rig.promise().build(), rig.nowNs);
         }

@@ -31,10 +31,7 @@ public final class Duties {
     private final HandOverDuty handOvers;
     private final ForgetDuty forgetting;
     private final ParkingLog parking;
-    /** The cluster's settings were changed last at this offset, as far as it was looked, and that was seen at this time. */
-    private long settingsOffset;
 
-    private long settledSinceNs;
     private boolean recordingTiming;
 
     /**
@@ -82,8 +79,6 @@ public final class Duties {
         this.handOvers = new HandOverDuty(commands, observed.ownerRequests(), balance, operations, nowNs);
         this.forgetting = new ForgetDuty(commands, failures, settings, nowNs);
         this.parking = new ParkingLog(settings);
-        this.settingsOffset = image.settings().changedOffset();
-        this.settledSinceNs = nowNs;
         onImageReplaced(image, nowNs);
         first.run(image, nowNs);
     }
@@ -154,17 +149,10 @@ public final class Duties {
 
     /** No lease is given before the log says what leases rest on, so this goes first. */
     private void recordTiming(MetadataImage committed, long nowNs) {
-        if (committed.settings().changedOffset() != settingsOffset) {
-            settingsOffset = committed.settings().changedOffset();
-            settledSinceNs = nowNs;
-        }
         long timeoutMs = settings.get().sessionTimeoutMs();
         long boundMs = committed.longestSessionTimeoutMs();
         boolean isSettled = timeoutMs < boundMs
-                && (committed.leases().areRenewedByMajority()
-                        ? failures.arePromisesWithin(
-                                timeoutMs, committed.leases().termsOffset())
-                        : (nowNs - settledSinceNs) / 1_000_000 > boundMs);
+                && failures.arePromisesWithin(timeoutMs, committed.leases().termsOffset());
         RecordTiming command = new RecordTiming(
                 timeoutMs,
                 failures.leaseTerms(),

@@ -36,21 +36,11 @@ final class BrokerTrack {
     final MajorityLeases.State majority = new MajorityLeases.State();
 
     volatile BrokerState state;
-    /** The end of the newest lease, on this controller's clock, without drift margin. Never moves back. */
-    long leaseEndNs;
-    /**
-     * When every lease is over for certain, whatever the rate of the broker's clock, those of earlier controllers and those under longer
-     * timings included. Silence alone fences nobody before. Never moves back.
-     */
-    long leaseOverNs;
-    /** A lease is granted only to a broker whose image holds every batch below this offset. */
+    /** The broker is unfenced only when its image holds every batch below this offset. */
     long requiredOffset;
-    /** This controller has renewed its lease since the broker was last unfenced. */
-    boolean renewed;
 
-    /** The newest confirmed heartbeat of this session. */
-    @Nullable
-    PendingHeartbeat confirmed;
+    /** A heartbeat of this session was confirmed. */
+    boolean isConfirmed;
 
     long appliedOffset;
     /** When it last applied something, or had nothing to apply. */
@@ -68,8 +58,6 @@ final class BrokerTrack {
 
     /** It has missed the deadline of a release that it still owes. */
     boolean lateToRelease;
-    /** As its last session stated. A broken session does not cost the lease, however long a hand-over waits. */
-    boolean enforcesReleaseTimeout;
 
     /** An image with this next offset shows every revoke whose deadline it has missed. */
     long missedRevokeOffset;
@@ -78,7 +66,7 @@ final class BrokerTrack {
     RenewalSink sink;
 
     int waiting;
-    /** It is to be fenced: no lease until it is, or until this very decision has failed. */
+    /** It is to be fenced, unless this very decision fails. */
     @Nullable
     FencingDecision fencing;
 
@@ -103,8 +91,7 @@ final class BrokerTrack {
     @Nullable
     String proof;
 
-    /** @param leaseOverNs when every lease that others granted it is over */
-    BrokerTrack(Broker broker, long clockStartNs, long leaseOverNs, long requiredOffset) {
+    BrokerTrack(Broker broker, long clockStartNs, long requiredOffset) {
         this.id = broker.id();
         this.epoch = broker.epoch();
         this.incarnation = broker.incarnation();
@@ -118,8 +105,6 @@ final class BrokerTrack {
         this.fenceRetryNs = clockStartNs;
         this.progressNs = clockStartNs;
         this.nextProbeNs = clockStartNs;
-        this.leaseEndNs = leaseOverNs;
-        this.leaseOverNs = leaseOverNs;
         this.requiredOffset = requiredOffset;
     }
 
@@ -146,12 +131,7 @@ final class BrokerTrack {
 
     /** A release is overdue, and only the end of its lease can close that guard. */
     boolean blocksHandOver() {
-        return appliedOffset < missedRevokeOffset || mustLoseLease();
-    }
-
-    /** A broker of an earlier version acts for a late release until its whole lease has ended, so that is not renewed. */
-    boolean mustLoseLease() {
-        return lateToRelease && !enforcesReleaseTimeout;
+        return appliedOffset < missedRevokeOffset;
     }
 
     /** Nobody can connect to where it says that it listens, and people are told so. */

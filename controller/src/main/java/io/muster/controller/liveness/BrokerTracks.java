@@ -27,8 +27,6 @@ final class BrokerTracks {
 
     /** Live brokers whose session ended, or who have not come to this controller yet. */
     final ConcurrentHashMap<Integer, BrokerTrack> withoutSession = new ConcurrentHashMap<>();
-    /** Whose lease ended while it was late with a release, by id: no lease until what it holds up is granted to others. Changed with the track locked. */
-    private final ConcurrentHashMap<Integer, BrokerTrack> withheld = new ConcurrentHashMap<>();
 
     /** Something must be looked at before the next scan is due. */
     final AtomicBoolean attention = new AtomicBoolean();
@@ -73,16 +71,12 @@ final class BrokerTracks {
         clockFloorNs = nowNs;
         nextScanNs = nowNs;
         nextCheckNs = nowNs;
-        long ownNs = settings.get().sessionTimeoutNs();
         pauses = pauseDetector(settings.get(), nowNs);
-        long longestNs = Math.max(ownNs, image.longestSessionTimeoutMs() * 1_000_000);
-        long inheritedLeasesOverNs = nowNs + longestNs;
         for (Broker broker : image.brokers()) {
-            // A predecessor's leases expire within the longest session timeout in the log, which may exceed this
-            // controller's. A live broker need not catch up first: it lost no leased partition under an unbroken
-            // lease, and it uses a new lease only with a current image.
+            // A live broker need not catch up first: it lost no leased partition under an unbroken lease,
+            // and it uses a new lease only with a current image.
             long requiredOffset = broker.isLive() ? 0 : image.nextOffset();
-            BrokerTrack track = new BrokerTrack(broker, nowNs, inheritedLeasesOverNs, requiredOffset);
+            BrokerTrack track = new BrokerTrack(broker, nowNs, requiredOffset);
             byId.put(broker.id(), track);
             if (track.isLive()) {
                 track.lacksSession = true;
@@ -111,14 +105,6 @@ final class BrokerTracks {
         return epoch != 0;
     }
 
-    boolean isRenewedByMajority() {
-        return image.leases().areRenewedByMajority();
-    }
-
-    LeaseProtocol leases() {
-        return isRenewedByMajority() ? majority : ControllerLeases.INSTANCE;
-    }
-
     /** No silence or lag before this moment counts. */
     void restartClocks(long nowNs) {
         clockFloorNs = nowNs;
@@ -127,13 +113,13 @@ final class BrokerTracks {
 
     /** When the broker's session timeout began; with the voters' reports, possibly before this term. The caller holds the track's lock. */
     long silentSinceNs(BrokerTrack track) {
-        long heardNs = leases().heardNs(track);
+        long heardNs = majority.heardNs(track);
         return wereClocksRestarted ? later(heardNs, clockFloorNs) : heardNs;
     }
 
     /** For how long the broker has been renewing its lease without sending a heartbeat. The caller holds the track's lock. */
     long withoutSessionNs(BrokerTrack track) {
-        return leases().heardNs(track) - later(track.lastContactNs, clockFloorNs);
+        return majority.heardNs(track) - later(track.lastContactNs, clockFloorNs);
     }
 
     /** The track of a broker's present incarnation, or null if {@code brokerEpoch} is not the present one. */
@@ -153,16 +139,14 @@ final class BrokerTracks {
                 return null;
             }
             withoutSession.remove(before.id());
-            withheld.remove(before.id());
             return byId.remove(before.id());
         }
         BrokerTrack track = byId.get(after.id());
         if (track == null || track.epoch != after.epoch()) {
             // The old incarnation is dead, whatever it was granted: a new one got the lock on its storage.
-            BrokerTrack next = new BrokerTrack(after, nowNs, nowNs, offset + 1);
+            BrokerTrack next = new BrokerTrack(after, nowNs, offset + 1);
             byId.put(after.id(), next);
             withoutSession.remove(after.id());
-            withheld.remove(after.id());
             attention.set(true);
             return track;
         }
@@ -179,7 +163,6 @@ final class BrokerTracks {
             }
             if (wasLive && !track.isLive()) {
                 track.fencing = null;
-                track.renewed = false;
                 track.lacksSession = false;
                 track.proof = null;
                 withoutSession.remove(track.id);
@@ -187,11 +170,6 @@ final class BrokerTracks {
                 track.lastContactNs = later(track.lastContactNs, nowNs);
                 track.progressNs = later(track.progressNs, nowNs);
                 track.majority.unfenced(nowNs);
-                if (!isRenewedByMajority() && track.confirmed != null && track.sink != null && track.waiting == 0) {
-                    // Its last heartbeat is confirmed already: the lease need not wait for the next one.
-                    track.waiting++;
-                    waiting.add(track.confirmed);
-                }
                 if (track.sink == null) {
                     track.lacksSession = true;
                     track.sessionLostNs = nowNs;
@@ -217,18 +195,6 @@ final class BrokerTracks {
         return offsets.length == 0
                 ? Long.MAX_VALUE
                 : offsets[Math.min(offsets.length - 1, Math.max(1, offsets.length / share))];
-    }
-
-    void withhold(BrokerTrack track) {
-        withheld.put(track.id, track);
-    }
-
-    void resume(int broker) {
-        withheld.remove(broker);
-    }
-
-    boolean isWithheld(BrokerTrack track) {
-        return withheld.get(track.id) == track;
     }
 
     static long earlier(long a, long b) {

@@ -28,10 +28,10 @@ import java.util.function.Supplier;
  *
  * <p>Four kinds of threads come here, and none waits for another: RPC threads store heartbeats at once ({@link #sessions}); the log's
  * thread reports what was applied; the liveness thread ({@link #tick}) polls the voters, asks for barriers and probes; the decision
- * loop asks who must be fenced ({@link #failures}). Because the clocks are written on arrival and leases are confirmed without the
+ * loop asks who must be fenced ({@link #failures}). Because the clocks are written on arrival and leases are renewed without the
  * loop, a loop that stalls fences nobody and lets no lease lapse.
  *
- * <p>The format level selects the {@link LeaseProtocol}. All time is the caller's monotonic clock. Thread-safe.
+ * <p> All time is the caller's monotonic clock. Thread-safe.
  */
 public final class Liveness {
     private static final SafeLogger LOG = SafeLogger.of(Liveness.class);
@@ -46,7 +46,6 @@ public final class Liveness {
     private final ReceivedFins fins;
     private final DeathProver prover;
     private final AddressChecks addresses;
-    private final HeartbeatAnswers answers;
     private final LeaseQuorum quorum;
     private final Runnable wakeLoop;
 
@@ -72,7 +71,6 @@ public final class Liveness {
         this.fins = new ReceivedFins(() -> settings.get().sessionTimeoutNs(), wake);
         this.prover = new DeathProver(settings, signs, fins, wake, wakeLoop);
         this.addresses = new AddressChecks(signs.dialer(), wake);
-        this.answers = new HeartbeatAnswers(settings);
         this.quorum = quorum;
         this.wakeLoop = wakeLoop;
         this.failures = new FailureDetector(term, settings, lossLimits);
@@ -151,7 +149,7 @@ public final class Liveness {
 
     // ---- the liveness thread
 
-    /** Sends renewals, asks for a barrier, probes silent brokers, and notices when this process was paused. */
+    /** Answers heartbeats, asks for a barrier, probes silent brokers, and notices when this process was paused. */
     public void tick(long nowNs) {
         BrokerTracks tracks = term.tracks();
         if (!tracks.isLeading()) {
@@ -163,7 +161,7 @@ public final class Liveness {
             tracks.restartClocks(nowNs);
         }
         tracks.pauses = BrokerTracks.pauseDetector(settings.get(), nowNs);
-        answers.sendConfirmed(tracks, nowNs);
+        HeartbeatAnswers.sendConfirmed(tracks);
         tracks.waiting.barrierIfNeeded(nowNs);
         prover.probe(tracks, nowNs);
         addresses.check(tracks, nowNs);
@@ -196,7 +194,7 @@ public final class Liveness {
         }
         synchronized (track) {
             long contact = track.heard ? Math.max(0, (nowNs - track.lastContactNs) / 1_000_000) : -1;
-            long lease = track.isLive() ? Math.max(0, (tracks.leases().endNs(track) - nowNs) / 1_000_000) : 0;
+            long lease = track.isLive() ? Math.max(0, (tracks.majority.endNs(track) - nowNs) / 1_000_000) : 0;
             AddressState address = track.sink == null ? AddressState.ADDRESS_STATE_UNSPECIFIED : track.address.told;
             String version = track.sink == null ? "" : track.sink.version();
             boolean isConfirmed = tracks.poller
@@ -229,10 +227,7 @@ public final class Liveness {
 
     /** The voters' reports show that this controller still led at {@code atNs}, so a new session need not wait for slow disks. */
     public void onTermConfirmed(long atNs) {
-        BrokerTracks tracks = term.tracks();
-        if (tracks.isRenewedByMajority()) {
-            tracks.waiting.confirm(atNs);
-        }
+        term.tracks().waiting.confirm(atNs);
     }
 
     /** Asks the voters for their reports without waiting for the next poll. */
@@ -315,9 +310,9 @@ public final class Liveness {
         return sessions.heartbeats();
     }
 
-    /** Leases granted or promised since the start of the process. */
+    /** Leases that this voter has promised since the start of the process. */
     public long leaseRenewals() {
-        return answers.granted() + quorum.own().granted();
+        return quorum.own().granted();
     }
 
     /** Barriers handed to the log since the start of the process. */

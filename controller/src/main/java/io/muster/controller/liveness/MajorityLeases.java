@@ -10,8 +10,8 @@ import java.util.OptionalLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The protocol from format level 6 on (ADR 12): the voters renew leases, and the controller relies on their reports. Lives for one term. */
-final class MajorityLeases implements LeaseProtocol {
+/** What the controller knows about leases from the reports of the voters, which renew them (ADR 12). Lives for one term. The caller holds the track's lock. */
+final class MajorityLeases {
     private final Supplier<MetadataImage> image;
 
     /** One broker's lease according to the reports. Guarded by its track. */
@@ -46,7 +46,7 @@ final class MajorityLeases implements LeaseProtocol {
         this.image = image;
     }
 
-    /** Takes the reports of a majority. Returns true if the failure scan must look at the broker. The caller holds the track's lock. */
+    /** Takes the reports of a majority. Returns true if the failure scan must look at the broker. */
     boolean update(BrokerTrack track, VoterReports reports, LivenessSettings settings) {
         State state = track.majority;
         boolean isFirst = state.heardNs.isEmpty();
@@ -114,30 +114,29 @@ final class MajorityLeases implements LeaseProtocol {
         return expiry != null && withdrawal(track).equals(OptionalLong.of(expiry.withdrawal())) ? expiry : null;
     }
 
-    @Override
-    public long heardNs(BrokerTrack track) {
+    /** When a majority last heard the broker. */
+    long heardNs(BrokerTrack track) {
         return track.majority.floored(track.majority.heardNs.orElse(track.lastContactNs));
     }
 
-    @Override
-    public long endNs(BrokerTrack track) {
+    /** The latest time at which the current lease can end, for display. */
+    long endNs(BrokerTrack track) {
         long leaseNs = image.get().leases().terms().getLeaseMs() * 1_000_000;
         // Reports lag behind; a heartbeat shows that the broker has sent another request since.
         long endNs = BrokerTracks.later(heardNs(track), track.lastContactNs) + leaseNs;
         return BrokerTracks.earlier(endNs, overNs(track).orElse(endNs));
     }
 
-    @Override
-    public OptionalLong overNs(BrokerTrack track) {
+    /** When every lease so far is over for certain, whatever the rate of the broker's clock; empty if that is not known yet. */
+    OptionalLong overNs(BrokerTrack track) {
         Expiry expiry = expiry(track);
         return expiry == null ? OptionalLong.empty() : OptionalLong.of(expiry.overNs());
     }
 
-    @Override
-    public Optional<ExpiredLease> expired(BrokerTrack track, boolean isWithheld, long nowNs) {
+    /** The evidence for a decision, if {@link #overNs} has passed. */
+    Optional<ExpiredLease> expired(BrokerTrack track, long nowNs) {
         return Optional.ofNullable(expiry(track))
                 .filter(expiry -> nowNs - expiry.overNs() >= 0)
-                .map(expiry -> new ExpiredLease(
-                        track.id, track.epoch, false, track.requiredOffset, OptionalLong.of(expiry.withdrawal())));
+                .map(expiry -> new ExpiredLease(track.id, track.epoch, OptionalLong.of(expiry.withdrawal())));
     }
 }

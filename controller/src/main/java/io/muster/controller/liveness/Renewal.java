@@ -7,16 +7,10 @@ import io.muster.rpc.v1.AddressState;
  * A confirmed heartbeat.
  *
  * @param sequence the heartbeat's number; all before it are confirmed too
- * @param leaseMs how long the broker may own from the moment it sent that heartbeat; 0 grants nothing
  * @param state the broker's state in the committed image
  * @param committedOffset the next offset of the committed image
  * @param nothingLeft the broker leads nothing and has nothing to release
  * @param address whether the broker is reachable at its advertised address; unspecified while that is not known
  */
 public record Renewal(
-        long sequence,
-        long leaseMs,
-        BrokerState state,
-        long committedOffset,
-        boolean nothingLeft,
-        AddressState address) {}
+        long sequence, BrokerState state, long committedOffset, boolean nothingLeft, AddressState address) {}

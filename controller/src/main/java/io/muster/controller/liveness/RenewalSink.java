@@ -18,11 +18,6 @@ public interface RenewalSink {
         return ConnectionPath.CONNECTION_UNVERIFIED;
     }
 
-    /** True if the broker ends a late release by itself. */
-    default boolean enforcesReleaseTimeout() {
-        return false;
-    }
-
     /** The session is over: another took its place, or this voter leads no longer. Called at most once. */
     void ended(RefusalCode code, String sentence);
 }

@@ -36,7 +36,7 @@ final class ReportPoller {
     private boolean isUrgent = true;
     private volatile boolean isHurried;
 
-    /** When a majority had last reported, or the protocol began. */
+    /** When a majority had last reported, or the term began. */
     private long informedNs;
 
     private long nextTransferNs;
@@ -51,7 +51,7 @@ final class ReportPoller {
         this.nextTransferNs = nowNs;
     }
 
-    /** The newest reports; empty while the controller renews leases. Any thread. */
+    /** The newest reports; empty before the first poll. Any thread. */
     Optional<VoterReports> reports() {
         return Optional.ofNullable(reports);
     }
@@ -89,16 +89,10 @@ final class ReportPoller {
     boolean tick(BrokerTracks tracks, LivenessSettings settings, long nowNs) {
         boolean isDue = isPollRequested.getAndSet(false) || nowNs - nextNs(settings, nowNs) >= 0;
         if (isDue) {
-            // Also below the format level, so that the connections are ready.
             polledNs = OptionalLong.of(nowNs);
             isHurried = false;
             long committedOffset = tracks.image.nextOffset();
             quorum.others().askAll(report -> receive(report, committedOffset));
-        }
-        if (!tracks.isRenewedByMajority()) {
-            informedNs = nowNs;
-            isUrgent = false;
-            return false;
         }
         boolean isUninformed = nowNs - informedNs > settings.heartbeatIntervalNs() + settings.sessionTimeoutNs() / 2;
         if (isUninformed) {

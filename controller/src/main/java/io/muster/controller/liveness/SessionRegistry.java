@@ -63,16 +63,12 @@ public final class SessionRegistry {
         synchronized (track) {
             old = track.sink;
             track.sink = sink;
-            track.enforcesReleaseTimeout = sink.enforcesReleaseTimeout();
             track.waiting = 0;
-            track.confirmed = null;
+            track.isConfirmed = false;
             track.lacksSession = false;
             track.proof = null;
             track.sessionEnd = SessionEnd.UNKNOWN;
             addresses.opened(tracks, track, arrivalNs);
-            if (!tracks.isRenewedByMajority()) { // otherwise the time between two sessions endangers no lease
-                track.checkGap(arrivalNs, settings.get());
-            }
             track.contact(arrivalNs);
             if (!track.isExcused || !track.blocksHandOver()) {
                 track.progressNs = BrokerTracks.later(track.progressNs, arrivalNs);
@@ -146,7 +142,7 @@ public final class SessionRegistry {
             return false;
         }
         heartbeats.increment();
-        PendingHeartbeat heartbeat = new PendingHeartbeat(track, sink, sequence, appliedOffset, arrivalNs);
+        PendingHeartbeat heartbeat = new PendingHeartbeat(track, sink, sequence, arrivalNs);
         boolean isUrgent;
         synchronized (track) {
             if (track.sink != sink) {
@@ -163,16 +159,16 @@ public final class SessionRegistry {
                 track.isExcused = false;
             }
             track.appliedOffset = appliedOffset;
-            if (track.confirmed != null && tracks.isRenewedByMajority()) {
+            if (track.isConfirmed) {
                 // One confirmation has shown that this controller is not older than the broker's previous one.
-                HeartbeatAnswers.send(tracks, heartbeat, 0);
+                HeartbeatAnswers.send(tracks, heartbeat);
                 return true;
             }
             if (track.waiting >= MAX_WAITING) {
                 return true;
             }
-            // The first heartbeat of a live broker's session: it has lost its last one, and its lease is running out.
-            isUrgent = track.isLive() && track.confirmed == null && track.waiting == 0;
+            // The first heartbeat of a live broker's session: its reports and saves wait for the answer.
+            isUrgent = track.isLive() && track.waiting == 0;
             track.waiting++;
         }
         boolean isFirst = tracks.waiting.add(heartbeat);
@@ -238,8 +234,7 @@ public final class SessionRegistry {
             return false;
         }
         synchronized (track) {
-            boolean awaitsReports =
-                    track.wasInheritedFenced && tracks.isRenewedByMajority() && !tracks.majority.isReported(track);
+            boolean awaitsReports = track.wasInheritedFenced && !tracks.majority.isReported(track);
             return !awaitsReports
                     && appliedOffset >= track.requiredOffset
                     && !tracks.majority.isUnheard(track, settings.get().leaseNs());

@@ -16,14 +16,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Everything that one broker has reported in one session. Immutable.
  *
- * @param reportsStatus false for a release without status reports
  * @param heardNs the arrival of its last heartbeat
  * @param offset the conditions describe every assignment below this offset; 0 until the first report is complete
  * @param leaseLostNs since when it has had no usable lease; empty while it has one
  */
 public record BrokerReport(
         long brokerEpoch,
-        boolean reportsStatus,
         long heardNs,
         long offset,
         OptionalLong leaseLostNs,
@@ -36,10 +34,9 @@ public record BrokerReport(
     private static final int DELETED_PARTITIONS_MAX = 4_000_000;
 
     /** The report of a session before its first heartbeat. */
-    public static BrokerReport empty(long brokerEpoch, boolean reportsStatus, long nowNs) {
+    public static BrokerReport empty(long brokerEpoch, long nowNs) {
         return new BrokerReport(
                 brokerEpoch,
-                reportsStatus,
                 nowNs,
                 0,
                 OptionalLong.empty(),
@@ -58,7 +55,6 @@ public record BrokerReport(
                 : OptionalLong.empty();
         return new BrokerReport(
                 brokerEpoch,
-                reportsStatus,
                 nowNs,
                 update.getOffset() > 0 ? update.getOffset() : offset,
                 heartbeat.hasStatus() ? lostNs : leaseLostNs,
@@ -86,7 +82,7 @@ public record BrokerReport(
         return !neverServed().isEmpty()
                 || !rollout.failures().isEmpty()
                 || !rollout.pending().isEmpty()
-                || (vitals != null && vitals.hasRollout() && !RolloutGates.isOpen(vitals.getRollout()));
+                || (vitals != null && !RolloutGates.isOpen(vitals.getRollout()));
     }
 
     /** False if it lists far more than the cluster has; the session must end, so that the controller's memory stays bounded. */

@@ -11,7 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** The partitions whose owners report a long guarded action. Thread-safe. */
 final class BusyPartitions {
-    /** @param agesMs one for each partition, in order; empty from an earlier release */
+    /** @param agesMs one for each partition, in order */
     private record Report(List<PartitionRefs> partitions, List<Long> agesMs) {}
 
     private final Map<Integer, Report> byBroker = new ConcurrentHashMap<>();

@@ -81,7 +81,7 @@ public final class Observation implements Evidence {
     public boolean confirmsCopy(PartitionState partition, int id) {
         BrokerReport report = broker(id).report();
         return isResponding(id)
-                && (!report.reportsStatus() || partition.resource().id() < report.offset())
+                && partition.resource().id() < report.offset()
                 && !broker(id).deniesCopy(partition)
                 && handlers().handles(image.broker(id).orElseThrow(), partition.resource());
     }
@@ -141,18 +141,6 @@ public final class Observation implements Evidence {
         return Optional.ofNullable(broker(id).report().vitals())
                 .map(BrokerVitals::getRollout)
                 .filter(gate -> broker(id).isHeard() && RolloutGates.hasFailed(gate));
-    }
-
-    @Override
-    public boolean ignoresCodeTags(int id) {
-        BrokerVitals vitals = broker(id).report().vitals();
-        return vitals != null && !vitals.getHonorsCodeTags();
-    }
-
-    @Override
-    public boolean honorsCodeTags(int id) {
-        BrokerVitals vitals = broker(id).report().vitals();
-        return vitals != null && vitals.getHonorsCodeTags();
     }
 
     /** The controller's answer to {@link #neverServed} and to the broker's rollout gate, as fields of a renewal. */

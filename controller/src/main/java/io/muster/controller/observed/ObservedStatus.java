@@ -194,7 +194,7 @@ public final class ObservedStatus {
         boolean hasReported =
                 grants != null && report != null && registered != null && report.brokerEpoch() == registered.epoch();
         if (report == null || !hasReported) {
-            report = BrokerReport.empty(-1, true, startNs);
+            report = BrokerReport.empty(-1, startNs);
         }
         boolean isSilent = grants != null && nowNs - report.heardNs() > leaseNs.getAsLong();
         BrokerLiveness life = liveness.apply(id, nowNs);

@@ -32,9 +32,6 @@ public final class OptionalHandOvers {
     /** The slots of hand-overs and reassignments that are required because of their cause. */
     private final Set<Integer> ordered = ConcurrentHashMap.newKeySet();
 
-    /** Brokers of an earlier release that would lose their whole lease by a late release. */
-    private final Set<Integer> unableToWait = ConcurrentHashMap.newKeySet();
-
     private final Map<Integer, Long> shutdownTimeoutsMs = new ConcurrentHashMap<>();
 
     /** By broker, its last report. */
@@ -81,13 +78,8 @@ public final class OptionalHandOvers {
     }
 
     /** A session of the broker begins. Any thread may call this. */
-    public void registered(int broker, boolean enforcesReleaseTimeout, long shutdownTimeoutMs) {
+    public void registered(int broker, long shutdownTimeoutMs) {
         shutdownTimeoutsMs.put(broker, shutdownTimeoutMs);
-        if (enforcesReleaseTimeout) {
-            unableToWait.remove(broker);
-        } else {
-            unableToWait.add(broker);
-        }
     }
 
     /** Replaces the broker's last report. Any thread may call this. */
@@ -122,15 +114,11 @@ public final class OptionalHandOvers {
     /** For a partition that is being handed over. */
     public boolean isOptional(PartitionState state) {
         MetadataImage now = image;
-        return mayKeepWork(now, state.releasing()) && isOptional(now, state);
+        return PlannedHandOvers.mayKeepWork(now, state.releasing()) && isOptional(now, state);
     }
 
     private boolean isOptional(MetadataImage now, PartitionState state) {
         return !isOrdered(state.slot()) && PlannedHandOvers.mayStayWith(now, state, state.releasing());
-    }
-
-    private boolean mayKeepWork(MetadataImage now, int broker) {
-        return !unableToWait.contains(broker) && PlannedHandOvers.mayKeepWork(now, broker);
     }
 
     /** True if the hand-over is required only because an operation empties its broker, and so waits up to the action limit. */
@@ -149,7 +137,7 @@ public final class OptionalHandOvers {
         MetadataImage now = image;
         OptionalReleases.Builder answer = OptionalReleases.newBuilder().setOffset(now.nextOffset());
         if (now.work(broker).releasingCount() > 0) {
-            boolean mayKeepWork = mayKeepWork(now, broker);
+            boolean mayKeepWork = PlannedHandOvers.mayKeepWork(now, broker);
             Map<Long, PartitionRefs.Builder> byResource = new TreeMap<>();
             PrimitiveIterator.OfInt slots = now.work(broker).releasing();
             while (slots.hasNext()) {

@@ -15,7 +15,6 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
-import org.jspecify.annotations.Nullable;
 
 /** The optional hand-overs of one term that wait for their owners' consent, and the planned ones that wait for room. Thread-safe. */
 public final class OwnerRequests {
@@ -50,7 +49,6 @@ public final class OwnerRequests {
     private final Map<Integer, Integer> recentByTarget = new HashMap<>();
     private final Set<Integer> waiting = ConcurrentHashMap.newKeySet();
     private final Map<Integer, Consumer<List<HandOverRequest>>> sessions = new HashMap<>();
-    private final Set<Integer> ofEarlierRelease = new TreeSet<>();
     private final Set<Integer> unsent = new TreeSet<>();
     private final Set<Integer> awaitingRoom = new TreeSet<>();
     private final IntPredicate isOrdered;
@@ -64,15 +62,9 @@ public final class OwnerRequests {
         this.isOrdered = isOrdered;
     }
 
-    /** A session of the broker begins. {@code session} is null if the broker cannot be asked. */
-    public synchronized void registered(int broker, @Nullable Consumer<List<HandOverRequest>> session) {
-        if (session == null) {
-            ofEarlierRelease.add(broker);
-            sessions.remove(broker);
-        } else {
-            ofEarlierRelease.remove(broker);
-            sessions.put(broker, session);
-        }
+    /** A session of the broker begins. */
+    public synchronized void registered(int broker, Consumer<List<HandOverRequest>> session) {
+        sessions.put(broker, session);
         if (byOwner.containsKey(broker)) {
             unsent.add(broker);
         }
@@ -115,7 +107,7 @@ public final class OwnerRequests {
     }
 
     private synchronized Owners.Consent consentAt(PartitionState state, long nowNs) {
-        if (ofEarlierRelease.contains(state.leader()) || isOrdered.test(state.slot())) {
+        if (isOrdered.test(state.slot())) {
             return Owners.Consent.NOT_NEEDED;
         }
         Entry entry = bySlot.get(state.slot());
@@ -292,6 +284,5 @@ public final class OwnerRequests {
 
     synchronized void forget(int broker) {
         sessions.remove(broker);
-        ofEarlierRelease.remove(broker);
     }
 }

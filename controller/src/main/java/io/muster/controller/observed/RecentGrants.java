@@ -53,10 +53,7 @@ final class RecentGrants {
             if (observation.image().isUsed(slot)) {
                 PartitionState partition = observation.image().partitionAt(slot);
                 BrokerReport report = observation.broker(partition.leader()).report();
-                // ServiceSets visits all replicas of a broker without status reports anyway.
-                if (partition.leader() != PartitionState.NONE
-                        && report.reportsStatus()
-                        && partition.leaderEpoch() >= report.offset()) {
+                if (partition.leader() != PartitionState.NONE && partition.leaderEpoch() >= report.offset()) {
                     unreported.add(slot);
                 }
             }

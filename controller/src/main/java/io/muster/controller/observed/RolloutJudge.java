@@ -5,7 +5,6 @@ import io.muster.controller.placement.BrokerUse;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
-import io.muster.rpc.v1.BrokerVitals;
 import io.muster.rpc.v1.ControllerFailures;
 import io.muster.rpc.v1.FailedPartition;
 import io.muster.rpc.v1.PartitionStatus.Service;
@@ -13,7 +12,6 @@ import io.muster.rpc.v1.RolloutEvidence;
 import io.muster.rpc.v1.RolloutVerdict;
 import io.muster.rpc.v1.RolloutVerdict.Start;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
@@ -27,8 +25,6 @@ public final class RolloutJudge {
     private final Map<Integer, BrokerReport> reports;
     /** The last report of each broker's previous process, if that ran in this term or on the last controller's node. */
     private final Map<Integer, RolloutReport> predecessors = new ConcurrentHashMap<>();
-    /** The brokers whose previous process had no gate. */
-    private final Set<Integer> upgraded = ConcurrentHashMap.newKeySet();
 
     /** @param reports a live view, by broker id */
     RolloutJudge(long termOffset, Map<Integer, BrokerReport> reports) {
@@ -38,12 +34,6 @@ public final class RolloutJudge {
 
     void replaced(int broker, BrokerReport predecessor) {
         predecessors.put(broker, predecessor.rollout());
-        BrokerVitals vitals = predecessor.vitals();
-        if (vitals != null && !vitals.hasRollout()) {
-            upgraded.add(broker);
-        } else {
-            upgraded.remove(broker);
-        }
     }
 
     /** The failed and pending partitions that the broker has last reported. */
@@ -68,7 +58,6 @@ public final class RolloutJudge {
 
     void forget(int broker) {
         predecessors.remove(broker);
-        upgraded.remove(broker);
     }
 
     RolloutVerdict judge(Observation observation, Broker broker) {
@@ -83,7 +72,7 @@ public final class RolloutJudge {
         // Long after its start, a process is excused by any other that fails too.
         long excusedUntil = evidence.getWasOpen() ? Long.MAX_VALUE : restartOffset;
         for (FailedPartition failure : evidence.getFailuresList()) {
-            boolean lacksHistory = failure.getResourceId() >= restartOffset || upgraded.contains(broker.id());
+            boolean lacksHistory = failure.getResourceId() >= restartOffset;
             verdict.addFailures(locate(observation, broker.id(), failure)
                     .setFailedBefore(
                             failure.getSuspect() && (lacksHistory || isExcused(broker.id(), failure, excusedUntil))));

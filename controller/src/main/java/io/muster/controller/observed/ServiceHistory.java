@@ -49,7 +49,7 @@ public final class ServiceHistory {
         Map<Kind, RoaringBitmap> affected = new EnumMap<>(Kind.class);
         affected.put(Kind.UNDER_REPLICATED, sets.underReplicated);
         affected.put(Kind.NOT_SERVING, lasting(sets.notServing));
-        affected.put(Kind.NOT_REPORTED, lasting(sets.notReported));
+        affected.put(Kind.NOT_REPORTED, lasting(sets.unknown));
         affected.put(Kind.FAILING, sets.failing);
         affected.put(Kind.STUCK, sets.stuck);
         affected.values().removeIf(RoaringBitmap::isEmpty);

@@ -24,8 +24,6 @@ public final class ServiceSets {
     final RoaringBitmap unknown = new RoaringBitmap();
     /** The unserved partitions that have a leader or are in a hand-over. */
     final RoaringBitmap notServing = new RoaringBitmap();
-    /** The unknown partitions whose leader is expected to report. */
-    final RoaringBitmap notReported = new RoaringBitmap();
 
     final RoaringBitmap failing = new RoaringBitmap();
     final RoaringBitmap stuck = new RoaringBitmap();
@@ -89,9 +87,6 @@ public final class ServiceSets {
             notServing.add(slot);
         } else if (service == Service.UNKNOWN) {
             unknown.add(slot);
-            if (observation.broker(partition.leader()).report().reportsStatus()) {
-                notReported.add(slot);
-            }
         }
         if (!partition.isUnderReplicated() && observation.isUnderReplicated(partition)) {
             underReplicated.add(slot);

@@ -108,7 +108,7 @@ final class StalledReplicas {
         return stalls;
     }
 
-    /** A broker of an earlier release declares no timeout. */
+    /** A broker declares its timeout with its first status. */
     private static long prepareTimeoutMs(Observation observation, PartitionState partition, int broker) {
         long nodeMs = observation.pace(broker).getPrepareTimeoutMs();
         return partition.resource().prepareTimeoutMs(nodeMs > 0 ? nodeMs : DEFAULT_PREPARE_TIMEOUT_MS);

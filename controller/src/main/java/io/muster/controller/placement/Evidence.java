@@ -72,16 +72,6 @@ public interface Evidence {
         return Optional.empty();
     }
 
-    /** True if the broker runs a release that would give its application a replica without the resource's code. */
-    default boolean ignoresCodeTags(int broker) {
-        return false;
-    }
-
-    /** True if the broker is known to run a later release. */
-    default boolean honorsCodeTags(int broker) {
-        return !ignoresCodeTags(broker);
-    }
-
     default Owners owners() {
         return Owners.NONE;
     }

@@ -12,7 +12,7 @@ public interface Owners {
 
     /** Whether an optional move may revoke a leadership. */
     enum Consent {
-        /** An operator has ordered the move, or the owner runs an earlier release, which cannot be asked. */
+        /** An operator has ordered the move, or this is a forecast. */
         NOT_NEEDED,
         NOT_ASKED,
         /** The owner was asked, and has not agreed yet. */

@@ -49,8 +49,7 @@ public final class SessionRelays {
                 || endpoint.isEmpty()
                 || !register.getUnreachableList().contains(endpoint)
                 || register.hasRelayedBy()
-                || register.getBroker().getBrokerId() == selfId // it would use the same link
-                || !controller.image().leases().areRenewedByMajority()) {
+                || register.getBroker().getBrokerId() == selfId) { // it would use the same link
             return null;
         }
         Relay relay = new Relay(endpoint, toBroker, onEnd);

@@ -9,12 +9,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.muster.controller.decide.balance.Balance;
 import io.muster.controller.decide.balance.ReportLoads;
 import io.muster.controller.decide.cluster.Bootstrap;
+import io.muster.controller.decide.cluster.RecordTiming;
 import io.muster.controller.decide.handover.ExpiredLease;
 import io.muster.controller.decide.handover.ReportReady;
 import io.muster.controller.decide.handover.ReportReleased;
 import io.muster.controller.decide.membership.FenceBroker;
 import io.muster.controller.decide.membership.RegisterBroker;
 import io.muster.controller.decide.membership.UnfenceBroker;
+import io.muster.controller.decide.membership.WithdrawLeases;
 import io.muster.controller.decide.operation.AdvanceOperations;
 import io.muster.controller.decide.operation.ChangeOperation;
 import io.muster.controller.decide.resource.CreateResource;
@@ -27,6 +29,7 @@ import io.muster.controller.placement.RecentFailures;
 import io.muster.controller.placement.ReplicaId;
 import io.muster.log.v1.Batch;
 import io.muster.log.v1.CauseKind;
+import io.muster.log.v1.LeaseTermsRecord;
 import io.muster.log.v1.OperationRecord;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.ImageLoader;
@@ -48,6 +51,7 @@ import io.muster.rpc.v1.Released;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
@@ -289,9 +293,25 @@ public final class Decider {
         return broker(id).epoch();
     }
 
+    /** From now on, the log identifies each withdrawal of a lease. */
+    public Decider withLeaseTerms() {
+        LeaseTermsRecord terms = LeaseTermsRecord.newBuilder()
+                .setLeaseMs(2000)
+                .setPromiseMs(2100)
+                .build();
+        run(new RecordTiming(3000, terms, OptionalLong.empty()));
+        return this;
+    }
+
+    /** Withdraws the lease of a live broker, and lets it expire. */
+    public ExpiredLease withdrawLease(int id) {
+        run(new WithdrawLeases(List.of(new WithdrawLeases.Change(id, epoch(id), WithdrawLeases.Reason.SILENT))));
+        return expiredLease(id);
+    }
+
     /** What the failure detector says of a fenced broker in the end. */
     public ExpiredLease expiredLease(int id) {
-        return new ExpiredLease(id, epoch(id), false, image.nextOffset());
+        return ExpiredLease.of(broker(id), image);
     }
 
     public boolean fence(int id, CauseKind kind) {

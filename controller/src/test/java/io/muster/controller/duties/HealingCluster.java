@@ -256,7 +256,7 @@ final class HealingCluster {
         beat.getStatusBuilder().getPaceBuilder().setPrepareTimeoutMs(prepareTimeoutSeconds * 1_000L);
         observed.ownerRequests().registered(id, null);
         decider.partitions().stream().filter(state -> state.concerns(id)).forEach(state -> work(id, state, beat));
-        observed.publish(id, BrokerReport.empty(broker.epoch(), true, nowNs()).with(beat.build(), nowNs()));
+        observed.publish(id, BrokerReport.empty(broker.epoch(), nowNs()).with(beat.build(), nowNs()));
         observed.recentFailures().report(id, beat.getFailedLeadsList(), beat.getBecameUnreadyList(), false);
         decide(new ReportReady(id, broker.epoch(), beat.getBecameReadyList(), beat.getBecameUnreadyList()));
         decide(new ReportLeads(id, broker.epoch(), beat.getFailedLeadsList(), List.of(), Parking.DEFAULTS));

@@ -37,7 +37,7 @@ public final class Leases {
                 .build();
     }
 
-    /** True if a majority of the voters renews leases; false if the controller does. */
+    /** True once the log has lease terms. In a stored log of an early release, the controller renewed leases until then. */
     public boolean areRenewedByMajority() {
         return terms.getLeaseMs() > 0;
     }
@@ -52,8 +52,7 @@ public final class Leases {
     }
 
     /**
-     * The offset that identifies the current withdrawal of a broker's lease. Empty if the voters renew it, or if the controller renews
-     * all leases.
+     * The offset that identifies the current withdrawal of a broker's lease. Empty if the voters renew it.
      *
      * @param broker from the same image
      */
@@ -62,7 +61,7 @@ public final class Leases {
         if (offset != null) {
             return OptionalLong.of(offset);
         }
-        return broker.isLive() || !areRenewedByMajority() ? OptionalLong.empty() : OptionalLong.of(broker.epoch());
+        return broker.isLive() ? OptionalLong.empty() : OptionalLong.of(broker.epoch());
     }
 
     Leases withTerms(LeaseTermsRecord next, long offset) {

@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * This broker's leases and its {@link Tenure}. A renewal extends the newest lease or begins another. A lease that follows a gap is used
  * only once the image has reached the offset that its grantors had applied, because partitions may have gone to
- * other brokers during the gap. Used by the agent's thread, except for {@link #renew}, {@link #extend}, {@link #refuseRenewals} and {@link #newest}.
+ * other brokers during the gap. Used by the agent's thread, except for {@link #renew},  {@link #refuseRenewals} and {@link #newest}.
  */
 public final class LeaseKeeper {
     private final LeaseClock clock;
@@ -58,29 +58,24 @@ public final class LeaseKeeper {
     }
 
     /**
-     * Takes a renewal for the request or heartbeat that was sent at {@code sentAtNs}. Any thread.
+     * Takes a renewal for the request that was sent at {@code sentAtNs}. Any thread.
      *
      * @param offset what the image must reach if this begins another lease
      */
     public synchronized void renew(long sentAtNs, long grantedNs, long offset, long nowNs) {
-        if (grantedNs > 0 && sentAtNs + grantedNs > nowNs && acceptsRenewals) {
+        if (sentAtNs + grantedNs > nowNs && acceptsRenewals) {
             long lastLengthNs = lengthNs;
             lengthNs = grantedNs;
             if (Generation.of(offset) != Generation.of(newest.usableFromOffset())) {
                 newest.end(); // the new quorum may have granted its work to others
             }
-            if (!extend(sentAtNs + grantedNs)) {
+            if (!newest.extend(sentAtNs + grantedNs)) {
                 if (!newest.isNone() && nowNs >= newest.untilNanos()) {
                     gapNs.accumulateAndGet(lastLengthNs + nowNs - newest.untilNanos(), Math::max);
                 }
                 newest = new Lease(clock, sentAtNs + grantedNs, offset);
             }
         }
-    }
-
-    /** Extends the newest lease if it is still valid. Any thread. */
-    public synchronized boolean extend(long untilNs) {
-        return acceptsRenewals && newest.extend(untilNs);
     }
 
     /** The newest lease is the last. Any thread. */

@@ -247,7 +247,7 @@ public final class ControllerLink {
 
     /** The controller's lease applies. A difference is no mistake if an operator has set it for the cluster. */
     private void compareLease(long leaseMs) {
-        if (leaseMs > 0 && leaseMs != settings.leaseMs() && leaseMs != controllersLeaseMs) {
+        if (leaseMs != settings.leaseMs() && leaseMs != controllersLeaseMs) {
             LOG.info(
                     "Broker {}: broker.lease.ms is {} in the config of this node, but the controller at {} grants leases of {}"
                             + " ms, which apply. 'muster settings list' shows where its value comes from.",
@@ -256,7 +256,7 @@ public final class ControllerLink {
                     session.endpoint(),
                     leaseMs);
         }
-        controllersLeaseMs = leaseMs > 0 ? leaseMs : controllersLeaseMs;
+        controllersLeaseMs = leaseMs;
     }
 
     /**
@@ -416,31 +416,23 @@ public final class ControllerLink {
         }
     }
 
-    /** When the heartbeat was sent that {@code renewal} confirms; {@link Nanos#NEVER} if it does not count, or was seen before. */
-    public synchronized long sentAtNs(long stream, LeaseRenewal renewal) {
-        boolean counts =
-                session.isCurrent(stream) && Generation.of(renewal.getCommittedOffset()) == session.generation();
-        return counts ? session.sentAtNs(renewal.getSequence()) : Nanos.NEVER;
-    }
-
     /**
      * The controller has confirmed a heartbeat.
      *
-     * @return when that heartbeat was sent, or {@link Nanos#NEVER} if the confirmation is to be ignored
+     * @return false if the confirmation is to be ignored
      */
-    public synchronized long confirmed(LeaseRenewal renewal, long nowNs) {
-        long sentAtNs = session.confirmed(renewal.getSequence(), renewal.getLeaseMs() > 0, nowNs);
-        if (sentAtNs != Nanos.NEVER) {
+    public synchronized boolean confirmed(LeaseRenewal renewal, long nowNs) {
+        boolean isNew = session.confirmed(renewal.getSequence(), nowNs);
+        if (isNew) {
             finder.succeeded();
             searchFromNs = nowNs + session.responseTimeoutNs();
             if (!isRelayed()) {
                 probe.onDirectHeartbeat();
             }
             session.pace(renewal.getHeartbeatIntervalMs());
-            compareLease(renewal.getLeaseMs());
             checkAddress(renewal.getAddress());
         }
-        return sentAtNs;
+        return isNew;
     }
 
     private void checkAddress(AddressState found) {

@@ -170,9 +170,4 @@ public final class LeaseRequests {
         }
         return true;
     }
-
-    /** True if a majority has renewed a lease of this registration. */
-    public synchronized boolean wasRenewed() {
-        return newest != null;
-    }
 }

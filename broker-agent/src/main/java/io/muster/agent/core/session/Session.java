@@ -26,13 +26,13 @@ import java.util.random.RandomGenerator;
 final class Session {
     /** Shortest pause between two heartbeats. Reports that come up meanwhile go into the next one. */
     private static final long GAP_NS = 5_000_000L;
-    /** Most unanswered heartbeats that are remembered. A renewal for an older one would come too late anyway. */
+    /** Most unanswered heartbeats that are remembered. An answer to an older one would come too late anyway. */
     private static final int MAX_UNANSWERED = 1024;
 
     /** The limit of each timeout, in multiples of {@code broker.rpc.timeout.ms}. */
     private static final int MAX_TIMEOUT_FACTOR = 8;
-    /** Lengthens the response timeout while no lease depends on this stream. Reconnecting would only add load to a slow controller. */
-    private static final int RELAXED_TIMEOUT_FACTOR = 3;
+    /** No lease depends on this stream, and reconnecting would only add load to a slow controller. */
+    private static final int RESPONSE_TIMEOUT_FACTOR = 3;
 
     private record Sent(long sequence, long atNs) {}
 
@@ -51,8 +51,6 @@ final class Session {
     private long deadlineNs = Nanos.NEVER;
     private volatile long intervalNs;
     private long sequence;
-    /** The last response on this stream renewed the lease, as responses do below format level 6. */
-    private boolean renewsLease;
 
     private long lastHeartbeatNs;
     private long nextHeartbeatNs = Nanos.NEVER;
@@ -124,7 +122,6 @@ final class Session {
         phase = SessionPhase.CONNECTING;
         endpoint = newEndpoint;
         stream = newStream;
-        renewsLease = false;
         openedNs = nowNs;
         deadlineNs = nowNs + connectTimeout.nextNs();
     }
@@ -138,14 +135,11 @@ final class Session {
         phase = SessionPhase.REGISTERING;
         connectTimeout.onResponse(nowNs - openedNs);
         deadlineNs = nowNs + responseTimeoutNs();
-        Register.Builder register = Register.newBuilder()
+        Register.Builder register = CapabilityFlags.register()
                 .addAllUnreachable(unreachable)
                 .setClusterId(settings.clusterId())
                 .setClusterName(settings.clusterName())
                 .setGeneration(generation)
-                .setEnforcesReleaseTimeout(true)
-                .setReportsStatus(true)
-                .setAgreesToHandOvers(true)
                 .setShutdownTimeoutMs(settings.shutdownTimeoutMs())
                 .setBroker(Registrations.of(settings, endpoints))
                 .addAllDiedLeading(diedLeading());
@@ -235,37 +229,26 @@ final class Session {
     /**
      * The controller has confirmed a heartbeat.
      *
-     * @return when the confirmed heartbeat was sent, or {@link Nanos#NEVER} if that is unknown or it was confirmed before
+     * @return false if that heartbeat is unknown, or was confirmed before
      */
-    long confirmed(long confirmedSequence, boolean hasLease, long nowNs) {
+    boolean confirmed(long confirmedSequence, long nowNs) {
         long sentAtNs = Nanos.NEVER;
         while (!unanswered.isEmpty() && unanswered.getFirst().sequence() <= confirmedSequence) {
             Sent sent = unanswered.removeFirst();
             sentAtNs = sent.sequence() == confirmedSequence ? sent.atNs() : Nanos.NEVER;
         }
         if (sentAtNs != Nanos.NEVER) {
-            renewsLease = hasLease;
             responseTimeout.onResponse(nowNs - sentAtNs);
             connectTimeout.onResponse(nowNs - sentAtNs); // connections are too rare to keep that estimate current
             Sent oldest = unanswered.peekFirst();
             deadlineNs = oldest == null ? Nanos.NEVER : oldest.atNs() + responseTimeoutNs();
         }
-        return sentAtNs;
-    }
-
-    /** When an unanswered heartbeat was sent; {@link Nanos#NEVER} if there is none with that number. */
-    long sentAtNs(long unansweredSequence) {
-        return unanswered.stream()
-                .filter(sent -> sent.sequence() == unansweredSequence)
-                .mapToLong(Sent::atNs)
-                .findFirst()
-                .orElse(Nanos.NEVER);
+        return sentAtNs != Nanos.NEVER;
     }
 
     /** How long a registration or a heartbeat may stay unanswered. It includes one heartbeat interval, for a barrier. */
     long responseTimeoutNs() {
-        return intervalNs
-                + Math.min(maxTimeoutNs, (renewsLease ? 1 : RELAXED_TIMEOUT_FACTOR) * responseTimeout.nextNs());
+        return intervalNs + Math.min(maxTimeoutNs, RESPONSE_TIMEOUT_FACTOR * responseTimeout.nextNs());
     }
 
     /** True if the deadline has passed. A pause of this process extends it, because the response may be waiting in the socket. */

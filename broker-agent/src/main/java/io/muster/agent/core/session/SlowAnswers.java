@@ -18,7 +18,7 @@ public final class SlowAnswers {
      */
     public Optional<String> check(long tookNs, long intervalNs, long leaseNs, long nowNs) {
         boolean survivesOneLoss = tookNs + 2 * intervalNs < leaseNs;
-        if (survivesOneLoss || leaseNs <= 0 || (saidNs != Nanos.NEVER && nowNs - saidNs < SAY_SO_AGAIN_NS)) {
+        if (survivesOneLoss || (saidNs != Nanos.NEVER && nowNs - saidNs < SAY_SO_AGAIN_NS)) {
             return Optional.empty();
         }
         saidNs = nowNs;

@@ -46,18 +46,8 @@ final class DormantReplicas {
         return IntStream.range(0, brokers.size())
                 .filter(b -> brokers.isLive(b) && brokers.use(b) == BrokerUse.OPEN && !brokers.isFull(b))
                 .filter(b -> !state.hasReplica(brokers.id(b)) && !brokers.handles(b, state.resource()))
-                .filter(b -> keepsItFromItsWorkload(brokers.id(b), state))
                 .boxed()
                 .min(Comparator.comparingInt(brokers::replicas));
-    }
-
-    /** An earlier release calls a workload that handles all resources for every replica. */
-    private boolean keepsItFromItsWorkload(int id, PartitionState state) {
-        return transitions.evidence().honorsCodeTags(id)
-                || image.broker(id)
-                        .orElseThrow()
-                        .workload()
-                        .excludes(state.resource().name());
     }
 
     int relocated() {

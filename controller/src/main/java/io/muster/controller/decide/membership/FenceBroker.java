@@ -103,8 +103,6 @@ public record FenceBroker(
         records.addAll(transitions.records());
         String verb = done ? " was fenced: " : " is being fenced: ";
         String sentence = Sentences.join("Broker " + id + verb + Sentences.clause(reason), transitions.summary());
-        FenceBroker rest =
-                lease == null ? this : new FenceBroker(id, epoch, kind, reason, flapping, lease.afterFenceIn(image));
-        return Decision.of(kind, Decision.CONTROLLER, sentence, records).withRest(!done, rest);
+        return Decision.of(kind, Decision.CONTROLLER, sentence, records).withRest(!done, this);
     }
 }

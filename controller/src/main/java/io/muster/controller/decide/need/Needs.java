@@ -312,7 +312,7 @@ public final class Needs {
         return isBusyAndCannotBeAsked(state) ? Wait.GUARDED_ACTION : Wait.NOTHING;
     }
 
-    /** True if a long guarded action runs on an owner of an earlier release. A revoke would leave the partition unserved until it ends. */
+    /** True if a long guarded action runs, and its owner would not be asked. A revoke would leave the partition unserved until it ends. */
     private boolean isBusyAndCannotBeAsked(PartitionState state) {
         return brokers.recentFailures().busy().contains(state.slot())
                 && image.operations().openOn(state.leader()).isEmpty()

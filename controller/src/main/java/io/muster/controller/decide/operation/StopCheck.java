@@ -163,32 +163,15 @@ public final class StopCheck {
                 && !state.resource().isDurable()
                 && !state.resource().isPaused()
                 && unconfirmed.stream().noneMatch(evidence::isResponding)
-                && !reserveAnotherLeader(state)) {
-            if (mayBecomeDormant(state)) {
-                checkRollback(state);
-            } else {
-                object(name + " would have no leader: no other broker may lead it" + whyNoOtherLeader(state));
-            }
+                && !reserveAnotherLeader(state)
+                && !mayBecomeDormant(state)) {
+            object(name + " would have no leader: no other broker may lead it" + whyNoOtherLeader(state));
         }
     }
 
     private boolean mayBecomeDormant(PartitionState state) {
         return Dormancy.isOptional(image, state)
                 && Dormancy.runners(image, state.resource()).allMatch(broker -> stopping.contains(broker.id()));
-    }
-
-    /** If the broker returns with the release that others already run, its workload gets the replica that it has kept. */
-    private void checkRollback(PartitionState state) {
-        String resource = state.resource().name();
-        remaining.stream()
-                .filter(broker -> broker.isUnfenced()
-                        && !broker.workload().excludes(resource)
-                        && evidence.ignoresCodeTags(broker.id()))
-                .findFirst()
-                .ifPresent(broker ->
-                        object(state.name() + " would have no leader, and the release of broker " + broker.id()
-                                + " would give it to a workload that handles all resources; before a rollback to that release, run"
-                                + " 'muster resources delete " + resource + "'"));
     }
 
     private String whyNoOtherLeader(PartitionState state) {

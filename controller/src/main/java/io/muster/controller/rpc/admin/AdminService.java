@@ -294,7 +294,6 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
     public void finalizeFeatures(FinalizeFeaturesRequest request, StreamObserver<ChangeReply> reply) {
         reads.blockingChange(reply, image -> {
             FinalizeLevel change = new FinalizeLevel(request, cluster.software());
-            
             changes.change(change, request.getOptions(), reply);
         });
     }

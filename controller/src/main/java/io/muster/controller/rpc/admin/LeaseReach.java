@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
-/** Delays a change of who renews the leases until the live brokers are connected to a majority of those voters. Blocks; thread-safe. */
+/** Delays a change of the voters until the live brokers are connected to a majority of those voters. Blocks; thread-safe. */
 final class LeaseReach {
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -35,12 +35,6 @@ final class LeaseReach {
 
     /** @throws MusterException FAILED_PRECONDITION if a broker would lose its lease */
     void awaitForVoters(List<VoterSeat> current, List<VoterSeat> next) {
-        if (controller.image().leases().areRenewedByMajority()) {
-            await(current, next, "The voters were not changed");
-        }
-    }
-
-    private void await(List<VoterSeat> current, List<VoterSeat> next, String outcome) {
         long startNs = System.nanoTime();
         while (true) {
             Optional<String> objection = objection(unfenced(), heard(), current, next);
@@ -48,7 +42,8 @@ final class LeaseReach {
                 return;
             }
             if (System.nanoTime() - startNs > TIMEOUT_NS) {
-                throw new MusterException(ErrorCode.FAILED_PRECONDITION, outcome + ": " + objection.get());
+                throw new MusterException(
+                        ErrorCode.FAILED_PRECONDITION, "The voters were not changed: " + objection.get());
             }
             LockSupport.parkNanos(POLL_NS);
         }
@@ -86,7 +81,6 @@ final class LeaseReach {
      * Names the brokers that would lose their majority. One that certainly has none now must not prevent a repair of the quorum.
      *
      * @param heard the brokers that each responding voter hears, by Raft id
-     * @param current empty while the controller renews the leases
      */
     static Optional<String> objection(
             Set<Integer> live, Map<String, Set<Integer>> heard, List<VoterSeat> current, List<VoterSeat> next) {
@@ -101,7 +95,7 @@ final class LeaseReach {
                             !heard.getOrDefault(voter.raftId(), Set.of()).contains(broker))
                     .map(VoterSeat::nodeId)
                     .toList();
-            if ((current.isEmpty() || 2 * mayRenew > current.size()) && 2 * missing.size() >= next.size()) {
+            if (2 * mayRenew > current.size() && 2 * missing.size() >= next.size()) {
                 losing.add(broker);
                 unreached.addAll(missing);
             }

@@ -53,9 +53,7 @@ final class RunningVoters {
      * @param nowNs by the controller's clock
      */
     CompletableFuture<Optional<String>> leaseObjection(Voters voters, Collection<Integer> nodes, long nowNs) {
-        if (!controller.image().leases().areRenewedByMajority()
-                || voters.among(nodes).isEmpty()
-                || voters.objectionToLosing(nodes).isPresent()) {
+        if (voters.among(nodes).isEmpty() || voters.objectionToLosing(nodes).isPresent()) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         controller.liveness().refreshReports();

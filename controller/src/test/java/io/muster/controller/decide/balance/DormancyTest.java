@@ -13,9 +13,7 @@ import io.muster.controller.decide.operation.StartOperation;
 import io.muster.controller.decide.operation.StopCheck;
 import io.muster.controller.decide.resource.AlterResource;
 import io.muster.controller.decide.resource.CreateResource;
-import io.muster.controller.placement.CopyReports;
 import io.muster.controller.placement.Dormancy;
-import io.muster.controller.placement.Evidence;
 import io.muster.log.v1.BrokerTraitsRecord;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.OperationKind;
@@ -109,44 +107,6 @@ class DormancyTest {
         decider.run(AlterResource.of(
                 alter.addRemovedProperties(Resource.OPTIONAL_PROPERTY).build()));
         assertThatThrownBy(() -> decider.run(grow)).hasMessageContaining("it is a singleton");
-    }
-
-    @Test
-    void itsLastBrokerMayNotStopInARollbackToAReleaseThatIgnoresTheTag() {
-        rollBackBroker2();
-
-        assertThat(objections(1)).singleElement().asString().contains("'muster resources delete job'");
-    }
-
-    @Test
-    void aReleaseThatIgnoresTheTagGetsNoDormantReplica() {
-        rollBackBroker2();
-        kill(1);
-        decider.settle();
-        decider.advance(Decider.DELAY_MS + 1);
-        decider.settle();
-
-        assertThat(job().replicas()).containsExactly(1);
-    }
-
-    private void rollBackBroker2() {
-        Evidence earlierRelease = new Evidence() {
-            @Override
-            public boolean isResponding(int broker) {
-                return true;
-            }
-
-            @Override
-            public boolean confirmsCopy(PartitionState partition, int broker) {
-                return true;
-            }
-
-            @Override
-            public boolean ignoresCodeTags(int broker) {
-                return broker == 2;
-            }
-        };
-        decider.reports(earlierRelease, CopyReports.ASSUMED);
     }
 
     @Test

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /** The end of a lease is a fact about clocks; what may have happened between it and the decision is seen in the image. */
 class LeaseOverTest {
-    private final Decider decider = Decider.cluster(3);
+    private final Decider decider = Decider.cluster(3).withLeaseTerms();
 
     @BeforeEach
     void create() {
@@ -44,19 +44,19 @@ class LeaseOverTest {
     }
 
     @Test
-    void fromWhomLeasesAreWithheldIsGivenNoneInWhateverState() {
+    void aLiveBrokerLosesItsWorkOnlyAfterAWithdrawal() {
         decider.run(new StopBroker(1, decider.epoch(1)));
         assertThat(releasing()).isEqualTo(3);
         assertThat(decider.run(new LeaseOver(decider.expiredLease(1), "it ran out")))
                 .isFalse();
-        assertThat(decider.run(new LeaseOver(new ExpiredLease(1, decider.epoch(1), true, 0), "it ran out")))
+        assertThat(decider.run(new LeaseOver(decider.withdrawLease(1), "it ran out")))
                 .isTrue();
         assertThat(releasing()).isZero();
     }
 
     @Test
     void theLeaseOfAnEarlierProcessSaysNothingOfALaterOne() {
-        ExpiredLease earlier = new ExpiredLease(1, decider.epoch(1), true, 0);
+        ExpiredLease earlier = decider.withdrawLease(1);
         decider.fence(1, CauseKind.SESSION_TIMEOUT);
         decider.join(Decider.record(1, "", 100, "another"));
         decider.settle();

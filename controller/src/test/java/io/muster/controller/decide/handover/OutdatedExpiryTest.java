@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * While the controller renews leases, a broker can be unfenced and get a new lease between two pieces of a decision that rests on the
+ * A broker can be unfenced and get a new lease between two pieces of a decision that rests on the
  * expiry of its previous one. The remaining pieces must not reassign its new work.
  */
 class OutdatedExpiryTest {
@@ -26,7 +26,7 @@ class OutdatedExpiryTest {
         RESUMED_FENCE
     }
 
-    private final Decider decider = Decider.cluster(3);
+    private final Decider decider = Decider.cluster(3).withLeaseTerms();
 
     /** Decides the first piece, and returns the rest. */
     private Command<Boolean> begin(Interrupted decision) {
@@ -38,7 +38,7 @@ class OutdatedExpiryTest {
                         decider.run(byOperator());
                         yield new LeaseOver(decider.expiredLease(1), "it ran out");
                     }
-                    case FENCE -> forSilence(new ExpiredLease(1, decider.epoch(1), true, 0));
+                    case FENCE -> forSilence(decider.withdrawLease(1));
                     case RESUMED_FENCE -> {
                         assertThat(decider.runOnePiece(byOperator())).isNotNull();
                         yield forSilence(decider.expiredLease(1));

@@ -27,12 +27,6 @@ class LeaseReachTest {
     }
 
     @Test
-    void aBrokerWithoutAnyLeaseStreamPreventsTheSwitch() {
-        assertThat(LeaseReach.objection(Set.of(7), Map.of("v1", Set.of()), List.of(), voters(1)))
-                .isPresent();
-    }
-
-    @Test
     void aVoterThatIsDownMayBeRemovedButCannotBeReliedOn() {
         Map<String, Set<Integer>> heard = Map.of("v1", Set.of(7), "v2", Set.of(7), "v4", Set.of());
 
@@ -46,11 +40,9 @@ class LeaseReachTest {
     }
 
     @Test
-    void aBrokerThatReachesOnlyTheControllerPreventsTheSwitchButNoVoterChange() {
+    void aBrokerThatReachesOnlyTheControllerPreventsNoVoterChange() {
         Map<String, Set<Integer>> heard = Map.of("v1", Set.of(7), "v2", Set.of(), "v3", Set.of());
 
-        assertThat(LeaseReach.objection(Set.of(7), heard, List.of(), voters(1, 2, 3)))
-                .isPresent();
         assertThat(LeaseReach.objection(Set.of(7), heard, voters(1, 2, 3), voters(1, 2)))
                 .isEmpty();
     }

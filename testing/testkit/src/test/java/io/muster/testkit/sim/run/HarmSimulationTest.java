@@ -89,7 +89,7 @@ class HarmSimulationTest {
 
     @Test
     void aRevokeWithoutAsking() {
-        assertHarm(LongJobSimulationTest.EARLIER_BROKERS, Event.RESTART, "stops the service during a guarded action");
+        assertHarm(new HastyOwners(false), Event.RESTART, "stops the service during a guarded action");
     }
 
     @Test

@@ -83,22 +83,6 @@ class LongJobSimulationTest {
                 .toList();
     }
 
-    /** The brokers register as those of 0.2.0 do, so they are not asked. */
-    static final PlantedBugs EARLIER_BROKERS = new EarlierBrokers();
-
-    private static class EarlierBrokers implements PlantedBugs {
-        @Override
-        public SessionUp up(SessionUp message) {
-            return message.hasRegister()
-                    ? SessionUp.newBuilder()
-                            .setRegister(message.getRegister().toBuilder()
-                                    .clearAgreesToHandOvers()
-                                    .clearShutdownTimeoutMs())
-                            .build()
-                    : message;
-        }
-    }
-
     @ParameterizedTest
     @CsvSource({"STATE_NONE,LEASED", "STATE_NONE,TOKEN_FENCED", "STATE_DURABLE,LEASED"})
     void anOwnerServesUntilItsJobEndsAndThenHandsOver(StateKind state, OwnershipMode mode) {
@@ -237,7 +221,7 @@ class LongJobSimulationTest {
                 .count();
     }
 
-    /** Brokers of 0.4.0 do not report when the actions have ended. */
+    /** Without the reports of when the actions have ended, only one release runs at a time. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aTurnEndsWithItsActionsIfTheBrokerReportsThat(boolean reports) {
@@ -311,7 +295,7 @@ class LongJobSimulationTest {
         assertThat(old(cluster).releasingCount()).isEqualTo(60);
     }
 
-    /** On a broker of an earlier release, the jobs begin too late for balancing to avoid them. */
+    /** With {@link HastyOwners}, the jobs begin too late for balancing to avoid them. */
     private static List<Ownership.Hold> moveOntoJobs(SimCluster cluster) {
         cluster.start(NEW);
         for (int ms = 0; ms < 30_000 && cluster.invariants().image().work(NEW).replicas() == 0; ms++) {
@@ -327,7 +311,7 @@ class LongJobSimulationTest {
     @ParameterizedTest
     @EnumSource(names = {"LEASED", "TOKEN_FENCED"})
     void aMoveWaitsForTheJob(OwnershipMode mode) {
-        SimCluster cluster = withOneBroker(mode, EARLIER_BROKERS);
+        SimCluster cluster = withOneBroker(mode, new HastyOwners(true));
 
         moveOntoJobs(cluster).forEach(Ownership.Hold::close);
         cluster.runFor(SECOND);
@@ -339,7 +323,7 @@ class LongJobSimulationTest {
     @ParameterizedTest
     @EnumSource(names = {"LEASED", "TOKEN_FENCED"})
     void aStopDoesNotWaitForAJobThatHangs(OwnershipMode mode) {
-        SimCluster cluster = withOneBroker(mode, EARLIER_BROKERS);
+        SimCluster cluster = withOneBroker(mode, new HastyOwners(true));
         moveOntoJobs(cluster);
 
         process(cluster).stop(10 * SECOND);
@@ -377,7 +361,8 @@ class LongJobSimulationTest {
         FailurePolicy failures = isReplicated
                 ? FailurePolicy.newBuilder().setReplicated(true).setMinReady(1).build()
                 : FailurePolicy.getDefaultInstance();
-        SimCluster cluster = withOneBroker(new SimSetup.Work("jobs", JOBS, 1, state, mode, failures), EARLIER_BROKERS);
+        SimCluster cluster =
+                withOneBroker(new SimSetup.Work("jobs", JOBS, 1, state, mode, failures), new HastyOwners(true));
         List<Ownership.Hold> jobs = moveOntoJobs(cluster);
 
         cluster.runFor(20 * SECOND);
@@ -391,7 +376,7 @@ class LongJobSimulationTest {
     @ParameterizedTest
     @EnumSource(names = {"LEASED", "TOKEN_FENCED"})
     void aNewControllerCancelsTheMoveAndTheNextDoesNotRepeatIt(OwnershipMode mode) {
-        SimCluster cluster = withOneBroker(mode, EARLIER_BROKERS);
+        SimCluster cluster = withOneBroker(mode, new HastyOwners(true));
         moveOntoJobs(cluster);
 
         killController(cluster);
@@ -402,10 +387,9 @@ class LongJobSimulationTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void balancingLeavesBusyPartitionsServedUntilTheirJobsEnd(boolean areAsked) {
-        SimCluster cluster = withOneBroker(OwnershipMode.LEASED, areAsked ? PlantedBugs.NONE : EARLIER_BROKERS);
+    @Test
+    void balancingLeavesBusyPartitionsServedUntilTheirJobsEnd() {
+        SimCluster cluster = withOneBroker(OwnershipMode.LEASED, PlantedBugs.NONE);
         List<Ownership.Hold> jobs = beginJobs(cluster, JOBS - 1);
         cluster.runFor(5 * SECOND);
 
@@ -421,14 +405,14 @@ class LongJobSimulationTest {
 
     @Test
     void theSimulatorCatchesAMoveThatOverridesAGuard() {
-        SimCluster cluster = withOneBroker(OwnershipMode.LEASED, new EarlierBrokers() {
+        SimCluster cluster = withOneBroker(OwnershipMode.LEASED, new HastyOwners(true) {
             @Override
             public SessionDown down(SessionDown message) {
-                return message.hasRenewal()
-                        ? SessionDown.newBuilder()
-                                .setRenewal(message.getRenewal().toBuilder().clearOptionalReleases())
-                                .build()
-                        : message;
+                SessionDown.Builder planted = super.down(message).toBuilder();
+                if (message.hasRenewal()) {
+                    planted.getRenewalBuilder().getOptionalReleasesBuilder().clearPartitions();
+                }
+                return planted.build();
             }
         });
 

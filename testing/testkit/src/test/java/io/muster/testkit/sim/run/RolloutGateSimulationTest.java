@@ -227,53 +227,6 @@ class RolloutGateSimulationTest {
         assertThat(passesWithin(40, controller)).isEqualTo(areCarried);
     }
 
-    /** Starts a cluster whose brokers report as those of 0.3.0 do, until a node is upgraded. Returns a node that is not the controller. */
-    private int startWithoutGates(Set<Integer> upgraded) {
-        start(
-                new PlantedBugs() {
-                    @Override
-                    public SessionUp up(SessionUp honest) {
-                        if (!upgraded.isEmpty() || !honest.getHeartbeat().hasStatus()) {
-                            return honest;
-                        }
-                        SessionUp.Builder earlier = honest.toBuilder();
-                        var status = earlier.getHeartbeatBuilder().getStatusBuilder();
-                        status.clearRollout();
-                        if (status.hasVitals()) {
-                            status.getVitalsBuilder().clearRollout();
-                        }
-                        return earlier.build();
-                    }
-                },
-                3,
-                2);
-        return cluster.quorum().leader() % BROKERS.size() + 1;
-    }
-
-    @Test
-    void aJobThatFailedUnderAnEarlierReleaseStopsNoUpgrade() {
-        Set<Integer> upgraded = new HashSet<>();
-        int node = startWithoutGates(upgraded);
-        Objects.requireNonNull(cluster.node(node).broker()).failJobs();
-        inject(Fault.JOB, (id, partition) -> id == node);
-        cluster.runFor(5 * SECOND);
-
-        restart(node, upgraded::add);
-
-        assertThat(passesWithin(40, node)).isTrue();
-    }
-
-    @Test
-    void aLeadThatWorksElsewhereStopsAnUpgrade() {
-        int node = startWithoutGates(broken);
-        inject(Fault.LEAD, (id, partition) -> broken.contains(id));
-
-        restart(node, broken::add);
-
-        assertThat(passesWithin(90, node)).isFalse();
-        assertThat(gate(node).getProblem()).contains("works on another broker");
-    }
-
     @ParameterizedTest
     @EnumSource(names = {"LEAD", "GIVE_UP", "JOB"})
     void aPoisonPartitionDoesNotHideABrokenVersion(Fault fault) {
