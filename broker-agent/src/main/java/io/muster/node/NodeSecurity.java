@@ -3,6 +3,7 @@ package io.muster.node;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.muster.client.InternalAdmin;
 import io.muster.client.MusterAdmin;
 import io.muster.client.transport.Channels;
 import io.muster.config.SecurityKeys;
@@ -115,7 +116,7 @@ final class NodeSecurity implements AutoCloseable {
 
     /** A client for this node's own cluster. The caller closes it before this. */
     MusterAdmin admin(Duration timeout) {
-        return NodeAdmin.connect(config.controllerAddresses(), timeout, channels());
+        return InternalAdmin.connect(config.controllerAddresses(), timeout, channels());
     }
 
     @Override

@@ -140,8 +140,7 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
         return connect(nodes, timeout, credentials.channels());
     }
 
-    /** A node calls this too, by its name and parameter types ({@code NodeAdmin}). */
-    private static MusterAdmin connect(String nodes, Duration timeout, Channels channels) {
+    static MusterAdmin connect(String nodes, Duration timeout, Channels channels) {
         return new MusterAdmin(KnownCluster.of(nodes, channels), channels, timeout);
     }
 
@@ -176,13 +175,7 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
         return calls.run(() -> resourceCall(name, spec).apply());
     }
 
-    /** Blocks. A node calls this by its name and parameter types ({@code NodeAdmin}). */
-    @SuppressWarnings("unused")
-    private ResourceInfo ensureNow(String name, ResourceSpec spec) {
-        return resourceCall(name, spec).ensureNow();
-    }
-
-    private EnsureResourceCall resourceCall(String name, ResourceSpec spec) {
+    EnsureResourceCall resourceCall(String name, ResourceSpec spec) {
         return new EnsureResourceCall(name, spec, calls.by(ChangeOptions.getDefaultInstance()), calls.call());
     }
 
@@ -191,9 +184,7 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
      * resource of that name.
      */
     public CompletionStage<CreateResourceReply> createResource(CreateResourceRequest request) {
-        return calls.change(
-                request,
-                (stub, sent) -> stub.createResource(sent));
+        return calls.change(request, (stub, sent) -> stub.createResource(sent));
     }
 
     /**
@@ -202,9 +193,7 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
      */
     @Override
     public CompletionStage<CreateResourceReply> alterResource(AlterResourceRequest request) {
-        return calls.change(
-                request,
-                (stub, sent) -> stub.alterResource(sent));
+        return calls.change(request, (stub, sent) -> stub.alterResource(sent));
     }
 
     /** Deletes a resource and its partitions. */
@@ -241,9 +230,7 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
      */
     public CompletionStage<@Nullable Void> listPartitions(
             ListPartitionsRequest request, Consumer<ListPartitionsReply> out) {
-        return calls.stream(
-                (stub, pieces) -> stub.listPartitions(request, pieces),
-                out);
+        return calls.stream((stub, pieces) -> stub.listPartitions(request, pieces), out);
     }
 
     /** One partition: its leader and replicas, its ownership mode, and its last changes. */
