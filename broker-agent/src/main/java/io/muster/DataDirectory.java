@@ -312,7 +312,7 @@ public final class DataDirectory {
                     "The data directory " + dir + " does not exist. Mount its disk, or create it for a new broker.");
         }
         try (InputStream in = Files.newInputStream(dir.resolve(FILE))) {
-            return SavedText.properties(SavedText.decodeLeniently(in.readNBytes(FILE_BYTES_MAX)));
+            return SavedText.properties(SavedText.decode(in.readNBytes(FILE_BYTES_MAX)));
         } catch (NoSuchFileException e) {
             return new Properties();
         } catch (IOException e) {

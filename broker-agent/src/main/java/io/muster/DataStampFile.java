@@ -27,7 +27,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Keeps the {@link DataStamp} of a data directory in a file of its own, which earlier releases leave alone, and repeats it in
+ * Keeps the {@link DataStamp} of a data directory in a file of its own, which 0.5.0 leaves alone, and repeats it in
  * {@code log.dir}. Thread-safe.
  *
  * <p>A stamp is on disk in the data directory before anything else learns it. So no crash or failed write leaves an intact directory with a
@@ -166,7 +166,7 @@ final class DataStampFile implements DataStamp {
 
     private static Stamp read(Path source) throws IOException {
         try (InputStream in = Files.newInputStream(source)) {
-            Matcher line = LINE.matcher(SavedText.decodeLeniently(in.readNBytes(SECTOR_BYTES)));
+            Matcher line = LINE.matcher(SavedText.decode(in.readNBytes(SECTOR_BYTES)));
             return line.find() ? new Stamp(Long.parseLong(line.group(1)), line.group(2)) : Stamp.NONE;
         } catch (NoSuchFileException e) {
             return Stamp.NONE;

@@ -10,7 +10,6 @@ import io.muster.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.muster.shaded.io.netty.channel.ChannelPipeline;
 import io.muster.shaded.io.netty.channel.SimpleChannelInboundHandler;
 import io.muster.shaded.io.netty.channel.socket.SocketChannel;
-import io.muster.shaded.io.netty.handler.codec.http.DefaultHttpContent;
 import io.muster.shaded.io.netty.handler.codec.http.DefaultHttpResponse;
 import io.muster.shaded.io.netty.handler.codec.http.DefaultLastHttpContent;
 import io.muster.shaded.io.netty.handler.codec.http.HttpHeaderNames;
@@ -29,7 +28,6 @@ import io.muster.shaded.io.netty.util.concurrent.ScheduledFuture;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -200,7 +198,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         response.headers()
                 .set(HttpHeaderNames.CONTENT_TYPE, reply.contentType())
                 .set("X-Content-Type-Options", "nosniff")
-                .set(HttpHeaderNames.CONTENT_SECURITY_POLICY, HttpReply.securityPolicy(""))
+                .set(HttpHeaderNames.CONTENT_SECURITY_POLICY, "default-src 'self'; frame-ancestors 'none'")
                 .set(HttpHeaderNames.CACHE_CONTROL, HttpHeaderValues.NO_STORE)
                 .set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
         reply.headers().forEach(response.headers()::set);
@@ -208,25 +206,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
             stream(context, response, reply.stream());
             return;
         }
-        CompletionStage<byte[]> remainder = reply.remainder();
-        if (remainder == null) {
-            HttpUtil.setContentLength(response, reply.body().readableBytes());
-            var unused = context.write(response);
-            finish(context, reply.body());
-            return;
-        }
-        HttpUtil.setTransferEncodingChunked(response, true);
+        HttpUtil.setContentLength(response, reply.body().readableBytes());
         var unused = context.write(response);
-        unused = context.writeAndFlush(new DefaultHttpContent(reply.body()));
-        var unusedToo = remainder.whenCompleteAsync(
-                (bytes, error) -> {
-                    if (error == null) {
-                        finish(context, Unpooled.wrappedBuffer(bytes));
-                    } else {
-                        exceptionCaught(context, error); // without the last chunk, the client detects the truncation
-                    }
-                },
-                context.executor());
+        finish(context, reply.body());
     }
 
     /** For an HTTP/1.0 client, the end of the connection marks the end of the body. */

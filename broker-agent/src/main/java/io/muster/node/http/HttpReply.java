@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  * @param contentType of the body
  * @param body owned by whoever sends it
  * @param headers added to the default headers, or replacing them
- * @param remainder the end of the body, if it is not known yet. The reply is then chunked, which requires an HTTP/1.1 client.
  * @param stream writes a body that is too large for memory; {@code body} is then empty
  */
 public record HttpReply(
@@ -29,7 +28,6 @@ public record HttpReply(
         String contentType,
         ByteBuf body,
         Map<CharSequence, String> headers,
-        @Nullable CompletionStage<byte[]> remainder,
         @Nullable BodyWriter stream) {
     private static final String PLAIN = "text/plain; charset=utf-8";
 
@@ -39,11 +37,11 @@ public record HttpReply(
     }
 
     static HttpReply streamed(String contentType, BodyWriter stream) {
-        return new HttpReply(200, contentType, Unpooled.EMPTY_BUFFER, Map.of(), null, stream);
+        return new HttpReply(200, contentType, Unpooled.EMPTY_BUFFER, Map.of(), stream);
     }
 
     public HttpReply(int status, String contentType, ByteBuf body) {
-        this(status, contentType, body, Map.of(), null, null);
+        this(status, contentType, body, Map.of(), null);
     }
 
     /** A short plain text. */
@@ -54,16 +52,7 @@ public record HttpReply(
     public HttpReply withHeader(CharSequence name, String value) {
         Map<CharSequence, String> all = new HashMap<>(headers);
         all.put(name, value);
-        return new HttpReply(status, contentType, body, all, remainder, stream);
-    }
-
-    public HttpReply withRemainder(CompletionStage<byte[]> bytes) {
-        return new HttpReply(status, contentType, body, headers, bytes, stream);
-    }
-
-    /** A Content-Security-Policy that allows this node and {@code moreSources}. */
-    public static String securityPolicy(String moreSources) {
-        return ("default-src 'self' " + moreSources).strip() + "; frame-ancestors 'none'";
+        return new HttpReply(status, contentType, body, all, stream);
     }
 
     /** What is sent before server-sent events. */

@@ -48,10 +48,6 @@ public final class SavedText {
         }
     }
 
-    public static String decodeLeniently(byte[] bytes) {
-        return decode(bytes);
-    }
-
     /** The entries of a properties file, without white space around their values. */
     public static Properties properties(String text) throws IOException {
         Properties entries = new Properties();
