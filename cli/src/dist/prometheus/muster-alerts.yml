@@ -92,8 +92,8 @@ groups:
           description: "They are running, but if one dies, failover takes the session timeout. 'muster brokers list' shows them."
           runbook: docs/runbooks/MusterBrokersUnreachable.md
       - alert: MusterBrokersFenced
-        # Departed brokers do not count. Earlier releases do not report them.
-        expr: ((muster_brokers{state="fenced"} - ignoring (state) group_left muster_brokers_departed or muster_brokers{state="fenced"}) > 0 or muster_brokers{state="unfenced"} - ignoring (state) muster_brokers_up > 0) and on (job, instance) muster_controller_active == 1
+        # Departed brokers do not count.
+        expr: (muster_brokers{state="fenced"} - ignoring (state) group_left muster_brokers_departed > 0 or muster_brokers{state="unfenced"} - ignoring (state) muster_brokers_up > 0) and on (job, instance) muster_controller_active == 1
         for: 5m
         labels:
           severity: warning

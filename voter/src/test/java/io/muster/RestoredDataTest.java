@@ -103,7 +103,8 @@ class RestoredDataTest implements Workload {
         for (String part : List.of("data", "log")) {
             Path target = Files.createDirectories(dir.resolve(to).resolve(part));
             try (Stream<Path> files = Files.list(dir.resolve(from).resolve(part))) {
-                for (Path file : files.filter(each -> !each.toString().endsWith(".tmp")).toList()) {
+                for (Path file :
+                        files.filter(each -> !each.toString().endsWith(".tmp")).toList()) {
                     Files.copy(file, target.resolve(file.getFileName()));
                 }
             }

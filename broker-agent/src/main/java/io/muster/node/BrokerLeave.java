@@ -134,9 +134,8 @@ final class BrokerLeave implements AutoCloseable {
         return true;
     }
 
-    
     private void start(BoundedAdmin controller) {
-        
+
         StartOperationRequest request = StartOperationRequest.newBuilder()
                 .setKind(OperationKind.DECOMMISSION)
                 .addBrokers(nodeId)

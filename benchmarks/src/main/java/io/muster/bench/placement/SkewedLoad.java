@@ -114,7 +114,7 @@ final class SkewedLoad {
             LoadAverage average = averages.computeIfAbsent(p, each -> new LoadAverage(measured, INTERVAL_NS, nowNs));
             average.sample(measured);
             int partition = p;
-            average.takeReport( nowNs)
+            average.takeReport(nowNs)
                     .ifPresent(step -> reports.computeIfAbsent(leaders[partition], id -> new ArrayList<>())
                             .add(report(partition, step)));
         }

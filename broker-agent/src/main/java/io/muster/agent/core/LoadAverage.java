@@ -19,7 +19,7 @@ public final class LoadAverage {
     private long reportNs;
 
     private int reported = NONE;
-    
+
     private boolean mustRepeat;
 
     /** An owner that has just begun is not yet as busy as it will be, so the first report waits for one interval. */
@@ -48,11 +48,11 @@ public final class LoadAverage {
     /** The step that the caller must report now, if any. */
     public OptionalInt takeReport(long nowNs) {
         int step = nowNs < reportNs ? NONE : step();
-        if (step == NONE || (step == reported && !mustRepeat )) {
+        if (step == NONE || (step == reported && !mustRepeat)) {
             return OptionalInt.empty();
         }
         reported = step;
-        
+
         mustRepeat = false;
         reportNs = nowNs + intervalNs;
         return OptionalInt.of(step);
@@ -60,7 +60,7 @@ public final class LoadAverage {
 
     private int step() {
         double load = average * LoadSteps.NORMAL;
-        
+
         // Otherwise the hysteresis could keep a partition that reports exactly 1 from becoming normal again.
         boolean isNormal = newest == 1 && LoadSteps.nearest(load) == LoadSteps.NORMAL;
         return reported == NONE || isNormal ? LoadSteps.nearest(load) : LoadSteps.next(reported, load);

@@ -55,7 +55,7 @@ final class LoadMeter {
     }
 
     /** Takes a sample, and adds what is to be told. */
-    void fill(Heartbeat.Builder heartbeat,  long nowNs) {
+    void fill(Heartbeat.Builder heartbeat, long nowNs) {
         for (OwnershipHandle ownership = added.poll(); ownership != null; ownership = added.poll()) {
             averages.putIfAbsent(ownership, new LoadAverage(ownership.takeLoad(), intervalNs, nowNs));
         }
@@ -67,8 +67,7 @@ final class LoadMeter {
             Partition partition = entry.getKey().partition();
             LoadAverage average = entry.getValue();
             average.sample(entry.getKey().takeLoad());
-            OptionalInt step =
-                    room > 0 ? average.takeReport( nowNs) : OptionalInt.empty();
+            OptionalInt step = room > 0 ? average.takeReport(nowNs) : OptionalInt.empty();
             if (step.isPresent()) {
                 room--;
                 changed.computeIfAbsent(step.getAsInt(), each -> new ArrayList<>())

@@ -84,10 +84,8 @@ final class ReplicatedReplicas {
                 && state.leader() != PartitionState.NONE
                 && !state.isBelowMinReady()
                 && !state.isReady(host.nodeId()));
-        replication.awaitsFirstWrite(state != null
-                && !state.isWritten()
-                && !replica.target().unconfirmed()
-                );
+        replication.awaitsFirstWrite(
+                state != null && !state.isWritten() && !replica.target().unconfirmed());
         if (replica.isAssigned()) {
             all.add(replica);
         } else {
@@ -121,7 +119,7 @@ final class ReplicatedReplicas {
         if (all.isEmpty()) {
             return List.of();
         }
-        
+
         Set<Integer> changed = new HashSet<>();
         for (ImageDelta.BrokerChange change : applied.delta().brokers()) {
             Broker was = change.before();
@@ -135,12 +133,11 @@ final class ReplicatedReplicas {
                 changed.add(is.id());
             }
         }
-        return changed.isEmpty() 
+        return changed.isEmpty()
                 ? List.of()
                 : all.stream()
                         .flatMap(replica -> stateOf(replica, applied.after()).stream())
-                        .filter(state ->
-                                 Arrays.stream(state.replicas()).anyMatch(changed::contains))
+                        .filter(state -> Arrays.stream(state.replicas()).anyMatch(changed::contains))
                         .toList();
     }
 

@@ -90,7 +90,7 @@ abstract class VoterCall<Q, A> implements ClientResponseObserver<Q, A> {
         return end != null;
     }
 
-    /** True if the node is of an earlier version or another cluster, or is no voter. */
+    /** True if the node is of another cluster, or is no voter. */
     final boolean wasRefused() {
         return end == Status.Code.UNIMPLEMENTED || end == Status.Code.FAILED_PRECONDITION;
     }

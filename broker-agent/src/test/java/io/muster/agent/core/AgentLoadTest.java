@@ -112,7 +112,7 @@ class AgentLoadTest {
         Ownership ownership = rig.core.ownerships().get(0);
         ownership.reportLoad(7);
         pass(2 * INTERVAL_MS);
-        
+
         assertThat(told()).containsExactly("0=673");
 
         for (double load : new double[] {8, 5.7}) {
@@ -127,7 +127,7 @@ class AgentLoadTest {
 
     @Test
     void aPartitionThatReportsOneBecomesNormalAgain() {
-        
+
         Ownership ownership = rig.core.ownerships().get(0);
         ownership.reportLoad(1.19);
         pass(2 * INTERVAL_MS);
@@ -138,7 +138,7 @@ class AgentLoadTest {
 
     @Test
     void burstsCountForTheirDurationHoweverOftenTheyAreReported() {
-        
+
         Ownership ownership = rig.core.ownerships().get(0);
         for (int ms = 0; ms < 3 * INTERVAL_MS; ms += 500) {
             ownership.reportLoad(2);

@@ -90,7 +90,7 @@ class DataEvidenceTest {
         rig.finishCalls();
         rig.owned().readySet().track(0, 0, Duration.ofSeconds(2)).appended(1);
         rig.core.ownershipChanged(rig.changed.get(0), rig.nowNs);
-        
+
         rig.apply(rig.log.change("log", edit -> edit.leader(NONE).releasing(ME)));
         rig.finishCalls();
         assertThat(rig.heartbeatsDuring(1500))
@@ -104,7 +104,7 @@ class DataEvidenceTest {
     @Test
     void anUnacknowledgedWriteIsNotReported() {
         AgentRig rig = new AgentRig().replicating(ME);
-        
+
         rig.finishCalls();
         rig.owned().readySet().track(0, 0, Duration.ofSeconds(20)).appended(1);
         rig.core.ownershipChanged(rig.changed.get(0), rig.nowNs);
@@ -220,7 +220,7 @@ class DataEvidenceTest {
     }
 
     private static AgentRig withForgottenCopy(AgentRig rig) {
-        
+
         rig.apply(rig.log.register(2, "other"));
         rig.apply(rig.log.setState(2, BrokerState.UNFENCED));
         rig.apply(rig.log.create("d", StateKind.STATE_DURABLE, 1, 2, 2));
@@ -299,7 +299,7 @@ class DataEvidenceTest {
     @Test
     void deletingAnotherResourceOfTheSameNameDoesNotDropAForgottenCopy() {
         AgentRig rig = new AgentRig().active();
-        
+
         rig.apply(rig.log.register(2, "other"));
         rig.apply(rig.log.setState(2, BrokerState.UNFENCED));
         rig.apply(rig.log.create("d", StateKind.STATE_DURABLE, 2, 2, 2, ME));

@@ -31,7 +31,7 @@ import java.util.function.Supplier;
  * loop asks who must be fenced ({@link #failures}). Because the clocks are written on arrival and leases are renewed without the
  * loop, a loop that stalls fences nobody and lets no lease lapse.
  *
- * <p> All time is the caller's monotonic clock. Thread-safe.
+ * <p>All time is the caller's monotonic clock. Thread-safe.
  */
 public final class Liveness {
     private static final SafeLogger LOG = SafeLogger.of(Liveness.class);

@@ -77,8 +77,7 @@ public final class ControllerMetrics implements ControllerEvents {
                 .description("Appends with an unknown outcome that paused decisions until the log confirmed it")
                 .register(registry);
         this.uncleanElections = Counter.builder("muster.unclean.elections")
-                .description(
-                        "Partitions that continued from a copy which may lack acknowledged writes; alert on it")
+                .description("Partitions that continued from a copy which may lack acknowledged writes; alert on it")
                 .register(registry);
         for (CauseKind failure : FAILURES) {
             fencings(failure); // shown as 0 from the start: a counter that appears at 1 rises for nobody

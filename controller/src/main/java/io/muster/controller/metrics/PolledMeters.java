@@ -47,7 +47,7 @@ record PolledMeters(MeterRegistry registry, ControllerRuntime controller) {
         counter("muster.heartbeats", "Heartbeats received", u -> u.liveness().heartbeats());
         counter(
                 "muster.lease.renewals",
-                "Lease requests that this voter granted; below format level 6, only the controller grants them",
+                "Lease requests that this voter granted",
                 u -> u.liveness().leaseRenewals());
         counter(
                 "muster.barriers",

@@ -21,9 +21,6 @@ final class FailedLeads {
     private static final int IMMEDIATE_RETRIES = 2;
     private static final ExponentialBackoff BACKOFF_NS = new ExponentialBackoff(1_000_000_000L, 60_000_000_000L);
 
-    /** The timeout of brokers that declare none. */
-    private static final long EARLIER_TIMEOUT_MS = 20_000;
-
     private static final class Streak {
         private final long resourceId;
         /** Broker epochs by broker id, in the order of the last failures. */
@@ -40,7 +37,6 @@ final class FailedLeads {
         private boolean isDue;
         private boolean wasDue;
         private long backoffEndNs;
-        private long firstReportNs;
         private long reportedNs;
         private String reason = "";
 
@@ -55,21 +51,18 @@ final class FailedLeads {
                 length++;
                 misses += isTimedOut && isDue && leader.epoch() != brokerEpoch ? 1 : 0;
                 brokerEpoch = leader.epoch();
-                firstReportNs = nowNs;
                 // The previous leader's last report moved the partition.
                 backoffEndNs = reportedNs + BACKOFF_NS.delay(length - IMMEDIATE_RETRIES);
             }
             isTimedOut = report.getTimedOut();
-            isDue = isTimedOut ? hasMissedDoubledTimeout(report, nowNs) : nowNs - backoffEndNs >= 0;
+            isDue = isTimedOut ? hasMissedDoubledTimeout(report) : nowNs - backoffEndNs >= 0;
             reportedNs = nowNs;
         }
 
         /** The call may be slow on every broker, so the doubling has no cap. */
-        private boolean hasMissedDoubledTimeout(LeadReport report, long nowNs) {
-            boolean isDeclared = report.getTimeoutMs() > 0;
-            long timeoutMs = isDeclared ? report.getTimeoutMs() : EARLIER_TIMEOUT_MS;
-            long stalledMs = isDeclared ? report.getStalledMs() : timeoutMs + (nowNs - firstReportNs) / 1_000_000;
-            return stalledMs >= new ExponentialBackoff(timeoutMs, Long.MAX_VALUE).delay(misses + 1);
+        private boolean hasMissedDoubledTimeout(LeadReport report) {
+            return report.getStalledMs()
+                    >= new ExponentialBackoff(Math.max(1, report.getTimeoutMs()), Long.MAX_VALUE).delay(misses + 1);
         }
 
         LeadFailures summary() {

@@ -1,9 +1,5 @@
 package io.muster.controller.decide;
 
-import io.muster.log.v1.BrokerWorkloadRecord;
-import io.muster.log.v1.BrokerWorkload;
-import io.muster.log.v1.BrokerDataRecord;
-import io.muster.log.v1.Record;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.controller.decide.balance.Balance;
@@ -28,9 +24,13 @@ import io.muster.controller.placement.PlacementRules;
 import io.muster.controller.placement.RecentFailures;
 import io.muster.controller.placement.ReplicaId;
 import io.muster.log.v1.Batch;
+import io.muster.log.v1.BrokerDataRecord;
+import io.muster.log.v1.BrokerWorkload;
+import io.muster.log.v1.BrokerWorkloadRecord;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.LeaseTermsRecord;
 import io.muster.log.v1.OperationRecord;
+import io.muster.log.v1.Record;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.ImageLoader;
 import io.muster.metadata.image.ImageWriter;
@@ -134,16 +134,25 @@ public final class Decider {
 
     /** Gives a running broker a data id, with the record that earlier releases wrote after a finalize. */
     public void storeDataId(int id, String dataId) {
-        store(Record.newBuilder().setBrokerData(BrokerDataRecord.newBuilder().setBrokerId(id).setBrokerEpoch(epoch(id)).setDataId(dataId)));
+        store(Record.newBuilder()
+                .setBrokerData(BrokerDataRecord.newBuilder()
+                        .setBrokerId(id)
+                        .setBrokerEpoch(epoch(id))
+                        .setDataId(dataId)));
     }
 
     /** The same for its workload. */
     public void storeWorkload(int id, BrokerWorkload workload) {
-        store(Record.newBuilder().setBrokerWorkload(BrokerWorkloadRecord.newBuilder().setBrokerId(id).setBrokerEpoch(epoch(id)).setWorkload(workload)));
+        store(Record.newBuilder()
+                .setBrokerWorkload(BrokerWorkloadRecord.newBuilder()
+                        .setBrokerId(id)
+                        .setBrokerEpoch(epoch(id))
+                        .setWorkload(workload)));
     }
 
     private void store(Record.Builder record) {
-        run((Command<Boolean>) (image, context) -> Decision.of(CauseKind.BROKER_REGISTERED, Decision.CONTROLLER, "Stored", List.of(record.build())));
+        run((Command<Boolean>) (image, context) ->
+                Decision.of(CauseKind.BROKER_REGISTERED, Decision.CONTROLLER, "Stored", List.of(record.build())));
     }
 
     /** Decides all of it, piece by piece. */

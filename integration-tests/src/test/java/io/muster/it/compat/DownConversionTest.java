@@ -39,23 +39,28 @@ class DownConversionTest {
     @MethodSource("levels")
     void aReaderGetsExactlyTheDefinitionsOfItsLevel(int level) throws IOException {
         Baseline.failOn(
-                findings(DownConverter.to(level), level), "Complete the DownStep for readers of format level " + level);
+                findings(DownConverter.to(level), known(level)),
+                "Complete the DownStep for readers of format level " + level);
     }
 
     @Test
     void plantedMistakesAreFound() throws IOException {
-        assertThat(findings(DownConverter.NONE, 4))
-                .contains("leaked: muster.log.v1.Record.node_id", "leaked: muster.log.v1.SnapshotHeader.log_id");
-        assertThat(findings(DownConverter.NONE, 1))
-                .contains("leaked: muster.log.v1.CauseKind.QUORUM_CHANGE", "leaked: muster.log.v1.SnapshotChunk.revocation");
-        assertThat(findings(DownConverter.NONE.withoutCheckpoints(), LogCodec.NEWEST_LEVEL))
+        Set<String> older = known(LogCodec.NEWEST_LEVEL);
+        older.removeAll(Set.of("muster.log.v1.SnapshotHeader.log_id", "muster.log.v1.CauseKind.QUORUM_CHANGE"));
+        assertThat(findings(DownConverter.NONE, older))
+                .containsExactly(
+                        "leaked: muster.log.v1.CauseKind.QUORUM_CHANGE", "leaked: muster.log.v1.SnapshotHeader.log_id");
+        assertThat(findings(DownConverter.NONE.withoutCheckpoints(), known(LogCodec.NEWEST_LEVEL)))
                 .anyMatch(finding -> finding.startsWith("changed: ") && finding.contains("Record.checkpoints"));
     }
 
-    private static List<String> findings(DownConverter converter, int level) throws IOException {
-        Set<String> known = Baseline.read(new LogSchemas(Baseline.HOME, false).file(level)).stream()
+    private static Set<String> known(int level) throws IOException {
+        return Baseline.read(new LogSchemas(Baseline.HOME, false).file(level)).stream()
                 .map(line -> line.replaceFirst(" .*", ""))
-                .collect(Collectors.toSet());
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private static List<String> findings(DownConverter converter, Set<String> known) {
         Set<String> found = new TreeSet<>();
         for (Message sample : SAMPLES) {
             Optional<? extends Message> converted = convert(converter, sample);

@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
 
-/** The schema of {@code muster.log.v1} at each format level. Unlike a {@link Baseline}, a level may not even grow. */
+/** The schema of {@code muster.log.v1} at each format level that can run; the oldest contains all earlier ones. Unlike a {@link Baseline}, a level may not even grow. */
 record LogSchemas(Path home, boolean rewrite) {
     void check(int newestLevel, Set<String> current) throws IOException {
         Path newest = file(newestLevel);
@@ -22,7 +22,7 @@ record LogSchemas(Path home, boolean rewrite) {
         assertThat(file(newestLevel + 1))
                 .as("LogCodec.NEWEST_LEVEL is never lowered")
                 .doesNotExist();
-        for (int level = LogCodec.FIRST_LEVEL; level <= newestLevel; level++) {
+        for (int level = LogCodec.OLDEST_RUNNING_LEVEL; level <= newestLevel; level++) {
             Baseline.failOn(
                     Baseline.breaks(Baseline.read(file(level)), current),
                     "Data of format level " + level + " must stay readable. Restore these definitions");

@@ -8,6 +8,7 @@ import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.TextFormat;
 import io.muster.cli.MusterCommand;
 import io.muster.config.ConfigKeys;
+import io.muster.metadata.record.LogCodec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -118,14 +119,16 @@ class PlantedBreaksTest {
         Files.createDirectory(dir.resolve("log-schema"));
         LogSchemas schemas = new LogSchemas(dir, true);
         Set<String> grown = proto(PROTO + "message_type { name: 'Added' }");
-        schemas.check(1, proto(PROTO));
+        int level = LogCodec.OLDEST_RUNNING_LEVEL;
+        schemas.check(level, proto(PROTO));
 
-        assertThatThrownBy(() -> schemas.check(1, grown)).hasMessageContainingAll("Add a format level", "Added");
-        schemas.check(2, grown);
-        assertThatThrownBy(() -> schemas.check(1, proto(PROTO))).hasMessageContaining("never lowered");
-        assertThatThrownBy(() -> schemas.check(3, proto(PROTO))).hasMessageContainingAll("level 2", "lost: Added");
-        Files.createDirectories(dir.resolve("fixtures/level-4"));
-        assertThatThrownBy(() -> schemas.check(4, grown)).hasMessageContaining("before its fixtures");
+        assertThatThrownBy(() -> schemas.check(level, grown)).hasMessageContainingAll("Add a format level", "Added");
+        schemas.check(level + 1, grown);
+        assertThatThrownBy(() -> schemas.check(level, proto(PROTO))).hasMessageContaining("never lowered");
+        assertThatThrownBy(() -> schemas.check(level + 2, proto(PROTO)))
+                .hasMessageContainingAll("level " + (level + 1), "lost: Added");
+        Files.createDirectories(dir.resolve("fixtures/level-" + (level + 3)));
+        assertThatThrownBy(() -> schemas.check(level + 3, grown)).hasMessageContaining("before its fixtures");
     }
 
     private static Set<String> proto(String text) throws Exception {

@@ -111,9 +111,8 @@ final class EnsureResourceCall {
         return first.next()
                 .change(
                         with,
-                        (stub, sent) -> stub
-                                .createResource(
-                                        spec.toRequest(name).setOptions(sent).build()))
+                        (stub, sent) -> stub.createResource(
+                                spec.toRequest(name).setOptions(sent).build()))
                 .getResource();
     }
 
@@ -158,9 +157,8 @@ final class EnsureResourceCall {
             return first.next()
                     .change(
                             options,
-                            (stub, sent) -> stub
-                                    .alterResource(
-                                            request.toBuilder().setOptions(sent).build()))
+                            (stub, sent) -> stub.alterResource(
+                                    request.toBuilder().setOptions(sent).build()))
                     .getResource();
         } catch (MusterException e) {
             if (!e.code().isRefusal() || request.getRemovedPropertiesCount() == 0) {

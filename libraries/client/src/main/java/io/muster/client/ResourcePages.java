@@ -21,7 +21,7 @@ final class ResourcePages {
         ListResourcesReply.Builder all = page.toBuilder().clearNextAfter();
         while (page.hasNextAfter()) {
             page = ask.apply(request.toBuilder().setAfter(page.getNextAfter()).build());
-all.addAllResources(page.getResourcesList());
+            all.addAllResources(page.getResourcesList());
         }
         return all.build();
     }

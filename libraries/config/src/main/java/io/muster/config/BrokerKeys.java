@@ -25,7 +25,7 @@ public final class BrokerKeys {
             Role.BROKERS,
             "The version of the application on this broker, such as an image tag. During a deploy, work that leaves a "
                     + "stopping broker goes to the version that is being rolled out. Versions are only compared for "
-                    + "equality. It has no effect below format level 6.");
+                    + "equality.");
 
     public static final ConfigKey<Map<String, String>> TAGS = optional(
             "broker.tags",

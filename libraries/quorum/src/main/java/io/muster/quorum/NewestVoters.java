@@ -9,7 +9,7 @@ import java.util.List;
  * @param raftIds the voters; during a change, the new ones
  */
 public record NewestVoters(long since, List<String> raftIds) {
-    /** Of a voter that has not read its log yet, or runs an earlier version. */
+    /** Of a voter that has not read its log yet. */
     public static final NewestVoters UNKNOWN = new NewestVoters(-1, List.of());
 
     public NewestVoters {

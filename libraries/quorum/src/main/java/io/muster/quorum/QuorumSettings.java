@@ -37,7 +37,7 @@ public record QuorumSettings(
         int snapshotsKept,
         int segmentBytes,
         long slowDiskMs) {
-    /** The share of a lease for which a leader's disk may be behind. Below format level 6, the transfer must also fit in the lease. */
+    /** The share of a lease for which a leader's disk may be behind. */
     private static final int SLOW_DISK_SHARE_OF_LEASE = 5;
 
     private static final long SLOW_DISK_MS_MIN = 100;

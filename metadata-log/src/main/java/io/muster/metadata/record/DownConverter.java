@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  * sets. It lacks what the later levels added, so it must never be stored. Immutable.
  */
 public final class DownConverter {
-    
 
     /** Changes nothing. */
     public static final DownConverter NONE = new DownConverter(LogCodec.NEWEST_LEVEL, false);

@@ -1,6 +1,5 @@
 package io.muster.metadata.record;
 
-
 /**
  * What a cluster can do only from a format level of the log on, because versions before it cannot read what that writes.
  * A decision that depends on one asks {@link #isIn}; it never looks at the version of any software. A running cluster has all features up to
@@ -33,11 +32,5 @@ public enum Feature {
     /** True if a log of this format level has it. */
     public boolean isIn(int formatLevel) {
         return formatLevel >= level;
-    }
-
-    /** The message for a log whose format level lacks it. */
-    public String missingIn(int formatLevel) {
-        return "This needs format level " + level + " and the cluster is at " + formatLevel
-                + ". When every node runs this version, raise it with 'muster features finalize'.";
     }
 }

@@ -10,6 +10,8 @@ class FeatureTest {
     @Test
     void everyLevelOfARunningClusterBringsSomething() {
         assertThat(Arrays.stream(Feature.values()).map(Feature::level))
-                .containsAll(IntStream.rangeClosed(LogCodec.OLDEST_RUNNING_LEVEL, LogCodec.NEWEST_LEVEL).boxed().toList());
+                .containsAll(IntStream.rangeClosed(LogCodec.OLDEST_RUNNING_LEVEL, LogCodec.NEWEST_LEVEL)
+                        .boxed()
+                        .toList());
     }
 }

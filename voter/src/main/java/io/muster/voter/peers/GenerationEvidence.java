@@ -70,7 +70,6 @@ public final class GenerationEvidence {
         return claimsNewer(node) && node.getAppliedOffset() > 0 && isOtherLog(node.getLogId());
     }
 
-    /** Older versions do not send the newest generation. */
     private static long newestKnownTo(DescribeNodeReply node) {
         return Math.max(
                 node.getNewestGeneration(), Math.max(node.getGeneration(), Generation.of(node.getAppliedOffset())));

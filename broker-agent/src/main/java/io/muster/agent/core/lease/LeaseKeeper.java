@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * This broker's leases and its {@link Tenure}. A renewal extends the newest lease or begins another. A lease that follows a gap is used
  * only once the image has reached the offset that its grantors had applied, because partitions may have gone to
- * other brokers during the gap. Used by the agent's thread, except for {@link #renew},  {@link #refuseRenewals} and {@link #newest}.
+ * other brokers during the gap. Used by the agent's thread, except for {@link #renew}, {@link #refuseRenewals} and {@link #newest}.
  */
 public final class LeaseKeeper {
     private final LeaseClock clock;

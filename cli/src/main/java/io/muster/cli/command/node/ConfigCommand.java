@@ -70,7 +70,6 @@ public final class ConfigCommand extends GroupCommand {
                 Tolerances tolerated = Tolerances.of(config);
                 out.println("These timeouts tolerate a round trip of at most " + tolerated.roundTripMs()
                         + " ms, and a broker pause of " + tolerated.pauseMs() + " ms minus one round trip.");
-                
             }
             out.flush();
             return ExitCodes.OK;

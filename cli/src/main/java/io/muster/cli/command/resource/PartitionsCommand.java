@@ -174,7 +174,7 @@ public final class PartitionsCommand extends GroupCommand {
                     .print(out);
             out.println();
             ServicePrinter.printReplicas(p.getObserved(), out);
-out.println();
+            out.println();
             if (reply.getChangesCount() > 0) {
                 HistoryPrinter.heading(out);
                 reply.getChangesList().forEach(change -> HistoryPrinter.line(change, out));

@@ -94,7 +94,6 @@ public final class ResourcesCommand extends GroupCommand {
         return Labels.show(resource.getOwnership());
     }
 
-    
     private static String observed(ResourceInfo resource, ToIntFunction<ServiceCounts> count) {
         return Integer.toString(count.applyAsInt(resource.getObserved()));
     }

@@ -35,11 +35,7 @@ public final class NodesCommand extends ReadCommand<NodeList> implements Listing
         }
         printWithoutProof(
                 reply, ConnectionPath.CONNECTION_INDIRECT, "they pass through a proxy, NAT or a relaying voter", out);
-        printWithoutProof(
-                reply,
-                ConnectionPath.CONNECTION_UNVERIFIED,
-                "an earlier version cannot show that they are direct",
-                out);
+        printWithoutProof(reply, ConnectionPath.CONNECTION_UNVERIFIED, "they have not shown that they are direct", out);
     }
 
     private static void printWithoutProof(NodeList reply, ConnectionPath path, String cause, PrintWriter out) {

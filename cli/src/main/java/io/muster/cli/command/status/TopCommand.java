@@ -53,15 +53,14 @@ public final class TopCommand extends ReadCommand<StatusReport> {
     }
 
     private static void printPartitions(ClusterStatus cluster, PrintWriter out) {
-        
-            ServiceCounts counts = cluster.getObserved();
-            out.println("Service: " + counts.getServed() + " served, " + counts.getUnserved() + " unserved, "
-                    + counts.getUnknown() + " unknown; " + counts.getFailing() + " failing, " + counts.getStuck()
-                    + " stuck, " + counts.getUnderReplicated() + " under-replicated");
+
+        ServiceCounts counts = cluster.getObserved();
+        out.println("Service: " + counts.getServed() + " served, " + counts.getUnserved() + " unserved, "
+                + counts.getUnknown() + " unknown; " + counts.getFailing() + " failing, " + counts.getStuck()
+                + " stuck, " + counts.getUnderReplicated() + " under-replicated");
         out.println("Partitions: "
                 + cluster.getTroublesList().stream()
-                        .filter(trouble ->
-                                 trouble.getKind() != PartitionTrouble.Kind.UNDER_REPLICATED)
+                        .filter(trouble -> trouble.getKind() != PartitionTrouble.Kind.UNDER_REPLICATED)
                         .map(trouble -> trouble.getCount() + " " + Labels.words(trouble.getKind()))
                         .collect(Collectors.joining(", ")));
     }

@@ -62,7 +62,7 @@ final class NextGeneration {
                 .filter(node -> node.getAppliedOffset() > 0 || node.getNewestGeneration() > 0) // not a blank disk
                 .toList();
         for (DescribeNodeReply node : answers) {
-            // Older versions do not send the newest generation.
+            // A node that is still to be upgraded may not send the newest generation.
             long inUse = Math.max(node.getGeneration(), Generation.of(node.getAppliedOffset()));
             known = Math.max(known, Math.max(node.getNewestGeneration(), inUse));
         }

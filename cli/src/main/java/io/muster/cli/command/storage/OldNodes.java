@@ -28,7 +28,7 @@ final class OldNodes {
     private OldNodes() {}
 
     /**
-     * Voters renew leases without a leader. 
+     * Voters renew leases without a leader.
      *
      * @throws MusterException FAILED_PRECONDITION if a voter responds
      */
@@ -36,7 +36,6 @@ final class OldNodes {
         String running = ask(config, addresses(config, image)).stream()
                 .filter(node -> node.getClusterId().equals(image.clusterId()))
                 .filter(node -> node.getRolesList().contains(Role.CONTROLLER.word()) && !node.getRaftLogBlank())
-                
                 .map(node -> "node " + node.getNodeId() + " at " + OneLine.of(node.getAdvertisedListener()))
                 .distinct()
                 .collect(Collectors.joining(", "));

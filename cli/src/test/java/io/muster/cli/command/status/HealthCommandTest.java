@@ -12,9 +12,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 class HealthCommandTest {
     @ParameterizedTest
     @CsvSource({"0, 0, true", "12, 0, false", "0, 12, false"})
-void aWaitEndsWhenAllPartitionsAreServed( int unserved, int unknown, boolean ends) {
+    void aWaitEndsWhenAllPartitionsAreServed(int unserved, int unknown, boolean ends) {
         StatusReport.Builder report = StatusReport.newBuilder();
-        
+
         report.getClusterBuilder().getObservedBuilder().setUnserved(unserved).setUnknown(unknown);
 
         assertThat(new HealthCommand().endsWait(report.build(), 0)).isEqualTo(ends);

@@ -49,7 +49,7 @@ public record Bootstrap(
             if (sessionTimeoutMs != 0) {
                 records.add(RecordTiming.fact(sessionTimeoutMs));
             }
-            if (terms != null ) {
+            if (terms != null) {
                 records.add(Record.newBuilder().setLeaseTerms(terms).build());
             }
             return Decision.of(

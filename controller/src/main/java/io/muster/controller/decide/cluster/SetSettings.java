@@ -41,7 +41,6 @@ public record SetSettings(SetSettingsRequest request, Settings node) implements 
         Settings old = ClusterKeys.over(node, before);
         Settings next = ClusterKeys.over(node, after);
         Contradiction.refuseNew(old, next);
-        
 
         String reason = Sentences.clause(request.getReason());
         List<Record> records = new ArrayList<>();

@@ -212,7 +212,7 @@ public final class PartitionTransitions {
             records.add(
                     Record.newBuilder().setPartitionChanges(changes.toRecord()).build());
         }
-        if (!changes.isEmpty() ) {
+        if (!changes.isEmpty()) {
             tally.uncleanRecord().ifPresent(records::add);
             if (!passedOver().isEmpty()) {
                 records.add(Record.newBuilder()

@@ -37,7 +37,9 @@ public record RecordInventory(int id, long epoch, List<ResourceCopies> stored, b
 
     /** True if the broker's inventory depends on its reports. */
     public static boolean mayChange(MetadataImage image, Broker broker, boolean hasOtherLogDir) {
-        return hasOtherLogDir || Generation.lacksInventory(image, broker) || broker.inventory().getForgottenCount() > 0;
+        return hasOtherLogDir
+                || Generation.lacksInventory(image, broker)
+                || broker.inventory().getForgottenCount() > 0;
     }
 
     /** True if the broker's inventory in the image is outdated. */

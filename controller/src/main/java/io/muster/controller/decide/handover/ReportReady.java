@@ -104,8 +104,8 @@ public record ReportReady(int id, long epoch, List<PartitionRefs> ready, List<Pa
     }
 
     /**
-     * Passes each partition with the leader epoch at which it was prepared; earlier versions send none, and their reports count as
-     * current. False if the decision is full before all is done.
+     * Passes each partition with the leader epoch at which it was prepared; a report without one counts as current.
+     * False if the decision is full before all is done.
      */
     static boolean forEach(
             List<PartitionRefs> refs, PartitionTransitions transitions, ObjLongConsumer<PartitionState> action) {

@@ -28,7 +28,7 @@ public record ReportWritten(int id, long epoch, List<PartitionRefs> written) imp
     @Override
     public Decision<Boolean> decide(MetadataImage image, DecisionContext context) {
         KnownBrokers.current(image, id, epoch);
-        
+
         PartitionTransitions transitions = new PartitionTransitions(image, context);
         boolean done = ReportReady.forEach(written, transitions, (state, leaderEpoch) -> {
             if (state.leaderEpoch() == leaderEpoch && !Generation.isUnconfirmed(state, image.nextOffset())) {

@@ -34,7 +34,7 @@ public record AnnounceEndpoints(int id, long epoch, Map<String, String> endpoint
         if (broker.endpoints().equals(endpoints)) {
             return Decision.nothing(false);
         }
-        
+
         BrokerEndpointsRecord record = BrokerEndpointsRecord.newBuilder()
                 .setBrokerId(id)
                 .setBrokerEpoch(epoch)

@@ -39,7 +39,7 @@ public record AssignNodeId(AssignNodeIdRequest request, Set<Integer> voters)
                             + " and this is cluster " + image.clusterId()
                             + "; check cluster.name, controller.quorum.bootstrap.servers and log.dir.");
         }
-        
+
         int range = NodeId.MAX - NodeId.FIRST_ASSIGNED + 1;
         int used = usedIds(image);
         int id = IntStream.range(used, used + range)

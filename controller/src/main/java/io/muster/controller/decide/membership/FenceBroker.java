@@ -97,7 +97,7 @@ public record FenceBroker(
             Record.Builder record = StateRecords.of(broker, state, stateReason, duty, losses).toBuilder();
             // A stopping broker's goodbye may be lost with the controller, and it is then fenced for its silence.
             boolean isRequested = kind == CauseKind.GRACEFUL_STOP || broker.state() == BrokerState.STOPPING;
-            record.getBrokerStateBuilder().setStopRequested(isRequested );
+            record.getBrokerStateBuilder().setStopRequested(isRequested);
             records.add(record.build());
         }
         records.addAll(transitions.records());

@@ -41,11 +41,7 @@ public record ForgetBrokers(List<Integer> silent, long afterMs) implements Comma
                 .limit(BATCH_MAX)
                 .toList();
         // After a restore or a recovery, a broker without replicas may still have the only copy of a partition.
-        return !due.isEmpty()
-                        
-                        && Blocker.anyUnconfirmed(image).isEmpty()
-                ? due
-                : List.of();
+        return !due.isEmpty() && Blocker.anyUnconfirmed(image).isEmpty() ? due : List.of();
     }
 
     @Override

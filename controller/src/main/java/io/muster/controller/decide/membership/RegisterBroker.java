@@ -101,7 +101,8 @@ public record RegisterBroker(
         if (broker.hasWorkload() && !old.workload().isKnown()) {
             throw new MusterException(
                     ErrorCode.FAILED_PRECONDITION,
-                    "The process of broker " + old.id() + " registered before the format level was raised, so the log lacks its"
+                    "The process of broker " + old.id()
+                            + " registered before the format level was raised, so the log lacks its"
                             + " workload and may lack its data id. Restart it.");
         }
         return OptionalLong.of(old.epoch());
@@ -155,7 +156,7 @@ public record RegisterBroker(
 
     /** A process that names no data id keeps that of the last one, so that the next change of it is noticed. */
     private String dataId(MetadataImage image) {
-        
+
         return broker.getDataId().isEmpty()
                 ? image.broker(broker.getBrokerId()).map(Broker::dataId).orElse("")
                 : broker.getDataId();
@@ -241,7 +242,7 @@ public record RegisterBroker(
         if (losses.count() > 0) {
             registered.setLosses(losses.toRecord());
         }
-        if (broker.hasWorkload() ) {
+        if (broker.hasWorkload()) {
             registered.setWorkload(broker.getWorkload());
         }
         StatedVersion.of(image, broker, context.clockMs()).ifPresent(registered::setVersion);

@@ -17,7 +17,9 @@ final class StatedVersion {
         if (old != null && old.version().getName().equals(name)) {
             return Optional.of(old).filter(Broker::hasVersion).map(Broker::version);
         }
-        if (name.isEmpty() && image.brokerStream().allMatch(other -> other.version().getName().isEmpty())) {
+        if (name.isEmpty()
+                && image.brokerStream()
+                        .allMatch(other -> other.version().getName().isEmpty())) {
             return Optional.empty();
         }
         return Optional.of(BrokerVersion.newBuilder()

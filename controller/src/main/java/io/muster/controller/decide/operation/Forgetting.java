@@ -17,10 +17,7 @@ public final class Forgetting {
      */
     public static boolean appliesTo(MetadataImage image, Broker broker, long afterMs) {
         return !hasOrders(broker)
-                && image.operations()
-                        .openOn(broker.id())
-                        .map(OwnDrain::isLeave)
-                        .orElse(afterMs > 0 );
+                && image.operations().openOn(broker.id()).map(OwnDrain::isLeave).orElse(afterMs > 0);
     }
 
     /** True if forgetting the broker would undo an operator's fence, cordon or overrides. */

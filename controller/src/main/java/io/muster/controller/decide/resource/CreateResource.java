@@ -62,7 +62,7 @@ public record CreateResource(CreateResourceRequest request) implements AdminComm
                         resource.stateKind(),
                         resource.ownership())
                 .ifPresent(refusal::throwInvalid);
-        
+
         AffinityChecks.problem(image, resource).ifPresent(refusal::throwConflict);
         ForgottenData.check(image, context, resource, 0, refusal);
         long replicas = (long) resource.planned() * resource.replicationFactor();

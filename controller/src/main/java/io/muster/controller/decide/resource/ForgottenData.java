@@ -25,14 +25,14 @@ final class ForgottenData {
         }
         List<Integer> holders = new ArrayList<>(context.copies().storing(resource.name(), from));
         List<Integer> awaited = new ArrayList<>();
-        
-            for (Broker broker : image.brokers()) {
-                if (Generation.lacksInventory(image, broker) || hasForgotten(broker, resource.name(), from)) {
-                    awaited.add(broker.id());
-                }
+
+        for (Broker broker : image.brokers()) {
+            if (Generation.lacksInventory(image, broker) || hasForgotten(broker, resource.name(), from)) {
+                awaited.add(broker.id());
             }
-            holders.retainAll(awaited); // the others have orphans of a resource that was deleted
-            awaited.removeIf(id -> isBeingRemoved(image, id));
+        }
+        holders.retainAll(awaited); // the others have orphans of a resource that was deleted
+        awaited.removeIf(id -> isBeingRemoved(image, id));
         if (!holders.isEmpty()) {
             throw refusal.conflict(
                     "the metadata does not list earlier partitions of this name, and new ones would overwrite their data on "

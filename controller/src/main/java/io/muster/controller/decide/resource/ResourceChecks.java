@@ -70,7 +70,6 @@ public final class ResourceChecks {
                     + " characters in total and the limit is " + MAX_PROPERTIES_CHARS
                     + "; shorten or remove some, or store a reference to the data.");
         }
-        
     }
 
     private static int longest(Collection<String> texts) {

@@ -80,7 +80,7 @@ public record SetPolicy(AlterResourceRequest request) implements AdminCommand<Cr
         }
         FailurePolicies.problem(failures, replicas, old.stateKind(), old.ownership())
                 .ifPresent(refusal()::throwInvalid);
-        
+
         Resource altered = old.with(new ResourcePolicy(
                 replicas,
                 request.hasRequiredTags()

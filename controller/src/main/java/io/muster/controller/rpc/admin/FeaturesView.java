@@ -21,8 +21,9 @@ final class FeaturesView {
                 .setOffset(image.nextOffset());
         for (Feature feature : Feature.values()) {
             if (feature.level() >= LogCodec.OLDEST_RUNNING_LEVEL) {
-reply.addFeatures(FeatureInfo.newBuilder().setFormatLevel(feature.level()).setMeaning(feature.meaning()));
-}
+                reply.addFeatures(
+                        FeatureInfo.newBuilder().setFormatLevel(feature.level()).setMeaning(feature.meaning()));
+            }
         }
         for (NodeSoftware node : software.nodes(image)) {
             reply.addNodes(

@@ -1,9 +1,9 @@
 package io.muster.controller.rpc.feed;
 
-import io.muster.metadata.record.LogCodec;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.metadata.record.DownConverter;
+import io.muster.metadata.record.LogCodec;
 import io.muster.rpc.v1.WatchRequest;
 
 /**
@@ -13,12 +13,11 @@ import io.muster.rpc.v1.WatchRequest;
  *     its header; from batches, that release would drop the unknown fields and save an incomplete backup.
  */
 record WatchFormat(DownConverter converter, boolean isBackup) {
-    
 
     /** @throws MusterException INVALID_ARGUMENT if the log cannot be converted to the requested level */
     static WatchFormat of(WatchRequest request) {
         int level = request.getMaxFormatLevel();
-        if (request.getBackup() ) {
+        if (request.getBackup()) {
             return new WatchFormat(DownConverter.NONE, true);
         }
         if (level < LogCodec.OLDEST_RUNNING_LEVEL) {

@@ -346,6 +346,5 @@ class DeployTest {
         assertThatThrownBy(() -> decider.run(new RegisterBroker(registration(1, "x".repeat(250)), false)))
                 .isInstanceOf(MusterException.class)
                 .hasMessageContaining("broker.version is longer than 249");
-        
     }
 }

@@ -46,8 +46,8 @@ class MissingFilesTest {
         });
         for (int id = cluster.at(0).replicaCount(); id > 0; id--) {
             if (cluster.decider.broker(id).dataId().isEmpty()) {
-cluster.decider.storeDataId(id, "data");
-}
+                cluster.decider.storeDataId(id, "data");
+            }
             cluster.kill(id);
         }
         reports = new FakeReports(cluster);

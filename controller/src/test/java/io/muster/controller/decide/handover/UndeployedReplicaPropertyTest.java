@@ -87,7 +87,8 @@ class UndeployedReplicaPropertyTest {
             node(3).code = random.nextBoolean() ? OLD : HandledResources.NONE;
             node(2).code = random.nextInt(3) == 0 ? OLD : HandledResources.ALL;
             // A log from below format level 7 has elected its leaders without knowing the workloads.
-IDS.forEach(id -> decider.join(isUpgraded ? process(id).toBuilder().clearWorkload().build() : process(id)));
+            IDS.forEach(id -> decider.join(
+                    isUpgraded ? process(id).toBuilder().clearWorkload().build() : process(id)));
             cluster = new DurableCluster(
                     decider,
                     1,

@@ -1,13 +1,13 @@
 package io.muster.controller.decide.membership;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import io.muster.log.v1.BrokerWorkload;
 import static io.muster.controller.decide.Refusals.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.handover.LeaseOver;
 import io.muster.error.ErrorCode;
+import io.muster.log.v1.BrokerWorkload;
 import io.muster.log.v1.CauseKind;
 import io.muster.metadata.image.broker.CodeTags;
 import io.muster.rpc.v1.Registration;
@@ -143,7 +143,9 @@ class RegisterBrokerTest {
     @Test
     void aProcessThatRegisteredBeforeTheRaiseMustRestart() {
         Decider raised = Decider.cluster(1);
-        Registration same = Decider.record(1).toBuilder().setWorkload(BrokerWorkload.getDefaultInstance()).build();
+        Registration same = Decider.record(1).toBuilder()
+                .setWorkload(BrokerWorkload.getDefaultInstance())
+                .build();
 
         assertThatThrownBy(() -> raised.run(new RegisterBroker(same, false))).hasMessageContaining("Restart it");
     }

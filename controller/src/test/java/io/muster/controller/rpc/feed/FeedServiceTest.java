@@ -1,6 +1,5 @@
 package io.muster.controller.rpc.feed;
 
-import io.muster.metadata.record.LogCodec;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -19,6 +18,7 @@ import io.muster.controller.rpc.LocalVoter;
 import io.muster.log.v1.Batch;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.record.LogCodec;
 import io.muster.metadata.snapshot.SnapshotStream;
 import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.FeedServiceGrpc;
@@ -244,7 +244,9 @@ class FeedServiceTest {
             this.image = known;
             FeedServiceGrpc.newStub(voter.channel)
                     .watch(
-                            WatchRequest.newBuilder().setMaxFormatLevel(LogCodec.NEWEST_LEVEL).setClusterId(cluster)
+                            WatchRequest.newBuilder()
+                                    .setMaxFormatLevel(LogCodec.NEWEST_LEVEL)
+                                    .setClusterId(cluster)
                                     .setFromOffset(from)
                                     .setWatcher("test")
                                     .build(),

@@ -45,10 +45,11 @@ class WatchFormatTest {
     @Test
     void aBackupStartsWithACurrentUnconvertedSnapshot() throws IOException {
         try (LocalVoter voter = start(EVERY_BATCH)) {
-            MetadataImage image = snapshot(watch(voter, named("backup").setBackup(true).setMaxFormatLevel(2)));
+            MetadataImage image =
+                    snapshot(watch(voter, named("backup").setBackup(true).setMaxFormatLevel(2)));
 
-assertThat(image.formatLevel()).isEqualTo(LogCodec.NEWEST_LEVEL);
-assertThat(image.resource("orders")).isPresent();
+            assertThat(image.formatLevel()).isEqualTo(LogCodec.NEWEST_LEVEL);
+            assertThat(image.resource("orders")).isPresent();
         }
     }
 
@@ -109,7 +110,6 @@ assertThat(image.resource("orders")).isPresent();
                 .setName("orders")
                 .setPartitions(1)
                 .setReplicas(1)
-                
                 .build())));
         return voter;
     }

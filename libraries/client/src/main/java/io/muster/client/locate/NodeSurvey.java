@@ -151,9 +151,9 @@ public final class NodeSurvey {
                             .inspectNode(request);
                 } catch (StatusRuntimeException e) {
                     connectFailed.set(CallFailure.isConnectFailure(e, channel));
-throw e;
-}
-});
+                    throw e;
+                }
+            });
             return new Inspection(status, false);
         } catch (MusterException | IllegalArgumentException e) {
             NodeStatus failed = NodeStatus.newBuilder()

@@ -31,16 +31,16 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** What is wrong with a cluster, and where to begin.  Pure. */
+/** What is wrong with a cluster, and where to begin. Pure. */
 public final class Findings {
-    /** There is a controller: it is of an earlier version, busy, or does not accept this caller. */
+    /** There is a controller: it is busy, has not raised an old log yet, or does not accept this caller. */
     private static final Set<ErrorCode> REFUSALS =
             Set.of(ErrorCode.FAILED_PRECONDITION, ErrorCode.OVERLOADED, ErrorCode.PERMISSION_DENIED);
 
     private static final int NAMED = 5;
     private static final double DISK_FREE_MIN = 0.1;
     private static final double DISK_BYTES_ENOUGH = 5e9;
-    
+
     /** Every move has a replica that is not ready yet. */
     private static final long NOT_READY_MS_MAX = Duration.ofMinutes(30).toMillis();
 
@@ -133,12 +133,8 @@ public final class Findings {
 
     private void brokers(ClusterStatus cluster) {
         if (!cluster.getFencingHold().isEmpty()) {
-            
-            add(
-                    WARNING,
-                    cluster.getFencingHold(),
-                    "muster brokers list",
-                    "MusterFencingHeld");
+
+            add(WARNING, cluster.getFencingHold(), "muster brokers list", "MusterFencingHeld");
         }
         if (!cluster.getReplicaShortage().isEmpty()) {
             add(WARNING, cluster.getReplicaShortage(), "muster brokers list", "");

@@ -26,7 +26,7 @@ final class VoterNotes {
     private final Path seen;
     private final Path marks;
 
-    /** By Raft id, because an earlier one stays a voter until its replacement commits. Releases before 0.3.0 read a node's last line. */
+    /** By Raft id, because an earlier one stays a voter until its replacement commits. */
     private final Map<String, VoterClaim> known = new LinkedHashMap<>();
 
     /** @throws MusterException CORRUPT if the record cannot be read */

@@ -137,7 +137,7 @@ public final class PeerConnections {
         Timestamp lastReply = follower.getLastRpcResponseTime();
         Timestamp before = lastReplies.put(follower.getId(), lastReply);
         boolean hasReplied = before == null || before.compareTo(lastReply) != 0;
-        // An older release does not repeat a lost acknowledgement, but its commit index shows what has arrived.
+        // If an acknowledgement is lost, the commit index still shows what has arrived.
         // It must not raise the match index: Ratis reports it before those entries are on the disk.
         long received = Math.max(follower.getMatchIndex(), follower.getCommitIndex());
         Lag lag = received >= lastIndexAtLastLook ? Lag.NONE : Lag.ENTRIES;

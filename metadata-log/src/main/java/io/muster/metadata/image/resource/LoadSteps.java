@@ -23,8 +23,6 @@ public final class LoadSteps {
     /** A step is kept until the load is this many times as large or as small. */
     private static final double HYSTERESIS = 1.2;
 
-    
-
     private LoadSteps() {}
 
     public static boolean isStep(int load) {

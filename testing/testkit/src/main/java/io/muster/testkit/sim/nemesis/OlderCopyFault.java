@@ -55,7 +55,8 @@ final class OlderCopyFault {
         }
         restart(id);
         boolean withLogDir = !cluster.shape().isVoter(id) && doAllVotersKnowLater(id, stamp) && random.nextInt(4) > 0;
-        cluster.trace(() -> "the data directory of broker " + id + " is restored" + (withLogDir ? " with its log.dir" : ""));
+        cluster.trace(
+                () -> "the data directory of broker " + id + " is restored" + (withLogDir ? " with its log.dir" : ""));
         restoreFiles.run();
         if (withLogDir) {
             cluster.data().awaitRegistration(id);

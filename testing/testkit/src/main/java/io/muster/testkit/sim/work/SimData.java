@@ -174,8 +174,7 @@ public final class SimData {
         CreatedFiles created = declares && files.declaresCompleteLists()
                 ? new SimCreatedFiles(machine.disk().createdFiles())
                 : CreatedFiles.UNTRACKED;
-        return new LocalData(
-                dataId(machine.id()), stored, declares, true, logId, machine.disk()::setDataLogId, created)
+        return new LocalData(dataId(machine.id()), stored, declares, true, logId, machine.disk()::setDataLogId, created)
                 .withStamp(new SimDataStamp(machine.disk(), world.queue()));
     }
 
@@ -255,7 +254,8 @@ public final class SimData {
     /** Gives the brokers that await their registration on an older copy a new data id, as {@code reportLoss} does. They must restart. */
     public List<Integer> reportUnnoticedCopies() {
         List<Integer> unnoticed = restoredAfterStart.keySet().stream()
-                .filter(id -> invariants.image().broker(id).map(this::isUnnoticedCopy).orElse(true))
+                .filter(id ->
+                        invariants.image().broker(id).map(this::isUnnoticedCopy).orElse(true))
                 .toList();
         unnoticed.forEach(id -> world.machine(id).disk().changeDataId());
         restoredAfterStart.clear();

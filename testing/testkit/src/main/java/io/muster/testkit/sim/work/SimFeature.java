@@ -22,7 +22,7 @@ public enum SimFeature {
     DATA_IDS,
     /** A broker has declared stored partitions at its start. */
     STORED_PARTITIONS,
-    /** It has left out a partition that it stores, as release c770419e allowed. */
+    /** It has left out a partition that it stores. */
     PARTIAL_LISTS,
     /** It has left out an empty partition, because it creates files at the first write. */
     LAZY_FILES,

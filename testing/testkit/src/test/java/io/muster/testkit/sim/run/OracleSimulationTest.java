@@ -220,7 +220,9 @@ class OracleSimulationTest {
     void anOlderCopyOfADurableStoreIsNotRecognized() {
         assertCaught(
                 "16: a stale replica leads",
-                mix(Set.of(SimFeature.DURABLE, SimFeature.DATA_IDS, SimFeature.STORED_PARTITIONS), FaultKind.OLDER_COPY),
+                mix(
+                        Set.of(SimFeature.DURABLE, SimFeature.DATA_IDS, SimFeature.STORED_PARTITIONS),
+                        FaultKind.OLDER_COPY),
                 registersWithoutStamp());
     }
 
