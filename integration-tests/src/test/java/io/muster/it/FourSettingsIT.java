@@ -145,18 +145,20 @@ class FourSettingsIT {
             loseDisk(id);
         }
         run(1, recovery.get(0) + recovery.get(1));
-        startAndAddVoters(five, recovery);
+        start(1, five);
+        addVoters(five, recovery);
         run(1, backup.get(0) + backup.get(1));
 
         for (int id : five) {
             loseDisk(id);
         }
         run(1, backup.get(2));
-        startAndAddVoters(THREE, recovery);
+        start(1, THREE);
+        run(1, "until muster resources resume orders; do sleep 1; done");
+        addVoters(THREE, recovery);
     }
 
-    private void startAndAddVoters(List<Integer> voters, List<String> page) throws Exception {
-        start(1, voters);
+    private void addVoters(List<Integer> voters, List<String> page) throws Exception {
         awaitServedBy(List.of(1));
         run(1, page.get(2));
         for (int id : voters.subList(1, voters.size())) {

@@ -173,6 +173,8 @@ class RecoveryIT {
             cluster.awaitUnfenced(1, 4);
             assertThat(run(node, "resources resume data", Map.of()).err()).contains("no report from brokers");
             done(run(node, "resources resume data --accept-loss", Map.of()));
+            assertThat(run(node, "health", Map.of()).out()).contains("Resource orders is paused");
+            done(run(node, "resources resume orders", Map.of()));
             cluster.awaitAllLedByAsking(1, 4);
             assertThat(done(run(node, "resources list", Map.of())))
                     .contains("orders")

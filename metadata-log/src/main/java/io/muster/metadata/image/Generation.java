@@ -9,6 +9,7 @@ import io.muster.metadata.image.resource.Resource;
 import io.muster.metadata.record.Feature;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
@@ -83,7 +84,8 @@ public final class Generation {
      * @param clusterId the id of the cluster; another one for a copy of it
      */
     public static MetadataImage begin(long generation, MetadataImage left, String clusterId) {
-        MetadataImage image = withStatefulPaused(left);
+        // A broker that is ready in this image may no longer have the data, and checkpoints may have gone back.
+        MetadataImage image = paused(left, resource -> resource.isDurable() || left.checkpoints().anyIn(resource));
         ImageEditor editor = new ImageEditor(image);
         for (PartitionState state : image.table.partitions()) {
             editor.partitions.replace(state, unled(state));
@@ -125,15 +127,19 @@ public final class Generation {
                 && broker.inventory().getGeneration() != of(image.nextOffset());
     }
 
-    /** A broker that is ready in this image may no longer have the data, and checkpoints may have gone back. So nobody leads before an operator has checked. */
-    private static MetadataImage withStatefulPaused(MetadataImage image) {
+    /** What a restore begins with. Any resource may have saved its first checkpoint since the backup, so all are paused. */
+    public static MetadataImage ofBackup(MetadataImage backup) {
+        return paused(backup, resource -> true);
+    }
+
+    private static MetadataImage paused(MetadataImage image, Predicate<Resource> isSelected) {
         Batch.Builder batch = Batch.newBuilder()
                 .setBaseOffset(image.nextOffset())
                 .setControllerEpoch(image.controllerEpoch())
                 .setTimestampMs(image.timestampMs())
                 .setClockMs(image.clockMs());
         for (Resource resource : image.resources()) {
-            if ((resource.isDurable() || image.checkpoints().anyIn(resource)) && !resource.isPaused()) {
+            if (isSelected.test(resource) && !resource.isPaused()) {
                 batch.addRecords(Record.newBuilder()
                         .setResourcePolicy(resource.policy().toRecord(resource.id()).toBuilder()
                                 .setPaused(true)));

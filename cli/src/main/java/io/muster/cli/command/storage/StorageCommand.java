@@ -9,6 +9,7 @@ import io.muster.cli.output.Json;
 import io.muster.cli.output.OutputOption;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
+import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.storage.NodeId;
 import io.muster.metadata.storage.StorageDirectory;
@@ -210,8 +211,9 @@ public final class StorageCommand extends GroupCommand {
                     config.logDir(),
                     clusterId,
                     config.nodeId(),
-                    storage -> NewQuorum.begin(storage, config.quorumEndpoint().toString(), image, at, generation));
+                    storage -> NewQuorum.begin(storage, config.quorumEndpoint().toString(), Generation.ofBackup(image), at, generation));
             err().println("Node " + config.nodeId() + " is the only voter of generation " + generation + " now.");
+            err().println("All resources are paused. Check them (docs/backup.md), then run 'muster resources resume'.");
             err().flush();
             return restored;
         }

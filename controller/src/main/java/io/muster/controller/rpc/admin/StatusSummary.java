@@ -173,7 +173,6 @@ public final class StatusSummary implements LogListener {
                 .forEach(resource -> status.addPausedDurableResources(resource.name()));
         image.resourceIndex().paused().stream()
                 .filter(resource -> !resource.isDurable() && isUnledSinceRestore(image, resource))
-                .filter(image.checkpoints()::anyIn)
                 .limit(RESOURCES_SHOWN)
                 .forEach(resource -> status.addPausedCheckpointResources(resource.name()));
         Dormancy.partitions(image).stream()

@@ -77,7 +77,7 @@ class StatefulResourceHealthTest {
     }
 
     private void restore() {
-        decider = Decider.from(Generation.begin(5, decider.image(), "copy"), decider.wallMs(), 100_000);
+        decider = Decider.from(Generation.begin(5, Generation.ofBackup(decider.image()), "copy"), decider.wallMs(), 100_000);
         decider.join(Decider.record(1, "", 100, "restarted"));
         decider.settle();
     }
@@ -92,6 +92,20 @@ class StatefulResourceHealthTest {
 
         restore();
         assertThat(findingsAbout("restore")).extracting(Finding::getSeverity).containsExactly(Finding.Severity.WARNING);
+    }
+
+    /** It may have saved its first checkpoint after the backup. */
+    @Test
+    void aRestoredResourceWithoutCheckpointsWaitsForItsResume() {
+        create(StateKind.STATE_NONE, 2);
+
+        restore();
+        assertThat(decider.partitions()).allMatch(state -> state.leader() == PartitionState.NONE);
+        assertThat(findingsAbout("restore")).hasSize(1);
+
+        setPaused(false);
+        assertThat(decider.partitions()).allMatch(state -> state.leader() == 1);
+        assertThat(findingsAbout("restore")).isEmpty();
     }
 
     @Test

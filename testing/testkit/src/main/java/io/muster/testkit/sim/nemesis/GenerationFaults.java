@@ -4,6 +4,7 @@ import io.muster.agent.Partition;
 import io.muster.controller.decide.request.AdminChange;
 import io.muster.controller.decide.resource.CreateResource;
 import io.muster.log.v1.StateKind;
+import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.resource.Resource;
 import io.muster.rpc.v1.ChangeOptions;
@@ -57,7 +58,7 @@ final class GenerationFaults {
     }
 
     boolean restore() {
-        return random.nextInt(ONE_IN) == 0 && replaceQuorum(backup);
+        return random.nextInt(ONE_IN) == 0 && replaceQuorum(Generation.ofBackup(backup));
     }
 
     /** A voter falls behind, and then its disk is the only one left. */
@@ -136,7 +137,7 @@ final class GenerationFaults {
                         .map(id -> cluster.node(id).machine().disk())
                         .filter(disk -> disk.dataLogId().orElse(disk.durableLogId()) != lost.logId())
                         .forEach(SimDisk::unbind);
-                cluster.beginGeneration(left);
+                cluster.beginGeneration(Generation.ofBackup(left));
                 brokers.forEach(cluster::start);
             });
         });

@@ -184,14 +184,13 @@ final class Runbook {
 
     /** True if the resource is paused since a restore or a recovery, or a partition still has no chosen copy. */
     static boolean awaitsConfirmation(MetadataImage image, Resource resource) {
-        return isPausedForCheckpoints(image, resource)
+        return isPausedSinceRestore(image, resource)
                 || unconfirmed(image, resource).stream()
                         .anyMatch(state -> resource.isPaused() || !state.isReady(state.target()));
     }
 
-    private static boolean isPausedForCheckpoints(MetadataImage image, Resource resource) {
+    private static boolean isPausedSinceRestore(MetadataImage image, Resource resource) {
         return resource.isPaused()
-                && image.checkpoints().anyIn(resource)
                 && IntStream.range(0, resource.partitions())
                         .mapToLong(p -> image.partitionAt(resource.slotOf(p)).leaderEpoch())
                         .allMatch(epoch -> Generation.isUnconfirmed(resource.id(), epoch, image.nextOffset()));
