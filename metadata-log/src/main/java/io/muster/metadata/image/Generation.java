@@ -85,7 +85,8 @@ public final class Generation {
      */
     public static MetadataImage begin(long generation, MetadataImage left, String clusterId) {
         // A broker that is ready in this image may no longer have the data, and checkpoints may have gone back.
-        MetadataImage image = paused(left, resource -> resource.isDurable() || left.checkpoints().anyIn(resource));
+        MetadataImage image = paused(
+                left, resource -> resource.isDurable() || left.checkpoints().anyIn(resource));
         ImageEditor editor = new ImageEditor(image);
         for (PartitionState state : image.table.partitions()) {
             editor.partitions.replace(state, unled(state));

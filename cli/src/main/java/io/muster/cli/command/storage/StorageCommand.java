@@ -211,7 +211,8 @@ public final class StorageCommand extends GroupCommand {
                     config.logDir(),
                     clusterId,
                     config.nodeId(),
-                    storage -> NewQuorum.begin(storage, config.quorumEndpoint().toString(), Generation.ofBackup(image), at, generation));
+                    storage -> NewQuorum.begin(
+                            storage, config.quorumEndpoint().toString(), Generation.ofBackup(image), at, generation));
             err().println("Node " + config.nodeId() + " is the only voter of generation " + generation + " now.");
             err().println("All resources are paused. Check them (docs/backup.md), then run 'muster resources resume'.");
             err().flush();

@@ -77,7 +77,8 @@ class StatefulResourceHealthTest {
     }
 
     private void restore() {
-        decider = Decider.from(Generation.begin(5, Generation.ofBackup(decider.image()), "copy"), decider.wallMs(), 100_000);
+        decider = Decider.from(
+                Generation.begin(5, Generation.ofBackup(decider.image()), "copy"), decider.wallMs(), 100_000);
         decider.join(Decider.record(1, "", 100, "restarted"));
         decider.settle();
     }
