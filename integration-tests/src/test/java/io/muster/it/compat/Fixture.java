@@ -141,7 +141,7 @@ record Fixture(int level, String directory) {
         if (path.equals(".offset")) { // a new controller appends to the log
             return current.getAsLong() >= recorded.getAsLong();
         }
-        if (level == 1 && path.endsWith(".phase")) { // lower case in that release; see docs/upgrading.md
+        if (level == 1 && path.endsWith(".phase")) { // lower case in that release
             return recorded.getAsString().replace(' ', '_').equalsIgnoreCase(current.getAsString());
         }
         return recorded.equals(current);
