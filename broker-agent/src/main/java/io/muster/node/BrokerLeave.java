@@ -135,7 +135,6 @@ final class BrokerLeave implements AutoCloseable {
     }
 
     private void start(BoundedAdmin controller) {
-
         StartOperationRequest request = StartOperationRequest.newBuilder()
                 .setKind(OperationKind.DECOMMISSION)
                 .addBrokers(nodeId)

@@ -7,6 +7,7 @@ import io.muster.log.v1.BrokerState;
 import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.OperationState;
 import io.muster.rpc.v1.BrokerInfo;
+import io.muster.rpc.v1.BrokerStatus;
 import io.muster.rpc.v1.ChangeOptions;
 import io.muster.rpc.v1.OperationInfo;
 import io.muster.rpc.v1.SetBrokerCordonRequest;
@@ -71,7 +72,9 @@ class BrokerListsTest extends ControllerCommandTest {
                 .setKind(OperationKind.DRAIN)
                 .addAllBrokers(List.of(2, 3))
                 .setReason("new disks");
-        BrokerInfo.Builder broker = BrokerInfo.newBuilder().setState(BrokerState.UNFENCED);
+        BrokerInfo.Builder broker = BrokerInfo.newBuilder()
+                .setState(BrokerState.UNFENCED)
+                .setObserved(BrokerStatus.newBuilder().setUp(true));
         controller.looks.add(drain.setState(OperationState.DONE).build());
         controller.brokers.add(broker.setId(2).build());
         controller.brokers.add(broker.setId(3).setCordoned(true).build());

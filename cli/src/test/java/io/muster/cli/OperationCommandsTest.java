@@ -10,6 +10,7 @@ import io.muster.log.v1.BrokerState;
 import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.OperationState;
 import io.muster.rpc.v1.BrokerInfo;
+import io.muster.rpc.v1.BrokerStatus;
 import io.muster.rpc.v1.OperationInfo;
 import io.muster.rpc.v1.StartOperationRequest;
 import io.muster.rpc.v1.Supposition;
@@ -253,12 +254,15 @@ class OperationCommandsTest extends ControllerCommandTest {
     @Test
     void theStateOfABrokerNamesItsOperation() {
         looks(look(OperationKind.DRAIN, OperationState.RUNNING, 3));
-        BrokerInfo.Builder broker =
-                BrokerInfo.newBuilder().setState(BrokerState.UNFENCED).setCordoned(true);
+        BrokerInfo.Builder broker = BrokerInfo.newBuilder()
+                .setState(BrokerState.UNFENCED)
+                .setCordoned(true)
+                .setObserved(BrokerStatus.newBuilder().setUp(true));
         controller.brokers.add(broker.setId(2).build());
         controller.brokers.add(broker.setId(3).setOperation(70).build());
         controller.brokers.add(broker.setId(4).setOperation(71).build());
-        controller.brokers.add(broker.setId(5).setState(BrokerState.FENCED).build());
+        controller.brokers.add(
+                broker.setId(5).setState(BrokerState.FENCED).clearObserved().build());
 
         assertThat(muster("brokers list").out())
                 .contains(

@@ -130,7 +130,6 @@ final class LocalReplica {
      * @param isKnownToImage false if the image may not know that the data is here
      */
     void foundStored(boolean isKnownToImage) {
-
         if (phase == ReplicaPhase.EMPTY) {
             enter(ReplicaPhase.STORED);
         }

@@ -132,7 +132,7 @@ public final class AgentMetrics implements AgentListener, CallbackListener {
         // This counter refers to the supplier weakly; the gauges keep it alive.
         FunctionCounter.builder("muster.agent.saves.rejected", status, s ->
                         (double) s.get().rejectedSaves())
-                .description("Saves of checkpoints that were rejected, because of a full quota or the format level.")
+                .description("Saves of checkpoints that were rejected because of a full quota.")
                 .register(registry);
         for (AgentState state : AgentState.values()) {
             Gauge.builder("muster.agent.state", () -> status.get().state() == state ? 1 : 0)

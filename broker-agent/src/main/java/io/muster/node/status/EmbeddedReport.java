@@ -45,7 +45,6 @@ final class EmbeddedReport {
 
     /** The vitals are left to the status stream. */
     private static void writeObserved(JsonWriter json, BrokerInfo broker) throws IOException {
-
         BrokerStatus status = broker.getObserved();
         json.beginObject();
         json.name("up").value(status.getUp());

@@ -52,7 +52,7 @@ class AgentLoadTest {
         pass(INTERVAL_MS / 2);
         assertThat(told()).isEmpty();
         pass(INTERVAL_MS);
-        assertThat(told()).containsExactly("1=800");
+        assertThat(told()).containsExactly("1=673");
         pass(5 * INTERVAL_MS);
         assertThat(told()).isEmpty();
     }
@@ -63,7 +63,7 @@ class AgentLoadTest {
         ownership.reportLoad(1);
         pass(2 * INTERVAL_MS);
         assertThat(told()).containsExactly("0=100");
-        ownership.reportLoad(3);
+        ownership.reportLoad(2);
         pass(INTERVAL_MS / 16);
         ownership.reportLoad(1);
         pass(2 * INTERVAL_MS);
@@ -77,7 +77,7 @@ class AgentLoadTest {
         pass(2 * INTERVAL_MS);
         assertThat(told()).containsExactly("0=200");
         for (int i = 0; i < 10; i++) {
-            ownership.reportLoad(i % 2 == 0 ? 1.25 : 3.2);
+            ownership.reportLoad(i % 2 == 0 ? 1.7 : 2.35);
             pass(2 * INTERVAL_MS);
         }
         assertThat(told()).isEmpty();
@@ -99,7 +99,7 @@ class AgentLoadTest {
         Ownership ownership = rig.core.ownerships().get(0);
         ownership.reportLoad(2);
         pass(2 * INTERVAL_MS);
-        ownership.reportLoad(1.3);
+        ownership.reportLoad(1.7);
         pass(2 * INTERVAL_MS);
         rig.core.disconnected(rig.stream, "the controller died", rig.nowNs);
         rig.renewAfterReconnect();
@@ -127,7 +127,6 @@ class AgentLoadTest {
 
     @Test
     void aPartitionThatReportsOneBecomesNormalAgain() {
-
         Ownership ownership = rig.core.ownerships().get(0);
         ownership.reportLoad(1.19);
         pass(2 * INTERVAL_MS);
@@ -138,7 +137,6 @@ class AgentLoadTest {
 
     @Test
     void burstsCountForTheirDurationHoweverOftenTheyAreReported() {
-
         Ownership ownership = rig.core.ownerships().get(0);
         for (int ms = 0; ms < 3 * INTERVAL_MS; ms += 500) {
             ownership.reportLoad(2);

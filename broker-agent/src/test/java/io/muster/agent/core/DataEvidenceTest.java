@@ -220,7 +220,6 @@ class DataEvidenceTest {
     }
 
     private static AgentRig withForgottenCopy(AgentRig rig) {
-
         rig.apply(rig.log.register(2, "other"));
         rig.apply(rig.log.setState(2, BrokerState.UNFENCED));
         rig.apply(rig.log.create("d", StateKind.STATE_DURABLE, 1, 2, 2));

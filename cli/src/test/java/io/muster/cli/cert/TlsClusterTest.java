@@ -403,7 +403,6 @@ class TlsClusterTest {
     @Tag("trust-1")
     @Tag("trust-2")
     void votersListenOnlyToVotersInTheirOwnName() throws Exception {
-
         try (Identity two = Identity.open(new SecurityFiles(
                         dir.resolve("node-2.key"), dir.resolve("node-2.pem"), dir.resolve("ca.pem")));
                 Identity seven = certificates.user(Principal.Kind.NODE, "7");

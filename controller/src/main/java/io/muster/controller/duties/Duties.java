@@ -53,7 +53,6 @@ public final class Duties {
             MetadataImage image,
             long nowNs) {
         this.settings = settings;
-
         this.commands = new DutyCommands(queue);
         this.failures = failures;
         this.first = new FirstCommands(

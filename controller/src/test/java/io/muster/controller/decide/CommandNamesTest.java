@@ -16,8 +16,8 @@ class CommandNamesTest {
             cancel-hand-over change-operation change-ready-sets clear-checkpoints continue-hand-overs correct-replicas
             create-resource delete-resource elect-by-position elect-leader end-hold fence-broker finalize-level
             forget-brokers free-broker-id grant-leaderless grant-overdue grow-resource lease-over lift-hold
-            migrate-operator-fences move-leader note-voters pause-balance reassign-partition record-data-id
-            record-inventory record-timing record-workload register-broker release-partition report-leads report-loads
+            migrate-operator-fences move-leader note-voters pause-balance raise-level reassign-partition
+            record-inventory record-timing register-broker release-partition report-leads report-loads
             report-lost-replicas report-ready report-released report-written retry-drops save-checkpoints
             set-checkpoint set-cordon set-fence set-policy set-revocation set-settings set-traits shrink-resource
             start-operation stop-broker tick-clock unfence-broker withdraw-leases

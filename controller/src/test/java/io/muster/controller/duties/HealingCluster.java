@@ -3,6 +3,7 @@ package io.muster.controller.duties;
 import io.muster.config.Settings;
 import io.muster.controller.decide.Command;
 import io.muster.controller.decide.Decider;
+import io.muster.controller.decide.balance.ContinueHandOvers;
 import io.muster.controller.decide.handover.ChangeReadySets;
 import io.muster.controller.decide.handover.ReportReady;
 import io.muster.controller.decide.handover.ReportReleased;
@@ -16,6 +17,7 @@ import io.muster.controller.liveness.BrokerLiveness;
 import io.muster.controller.observed.BrokerReport;
 import io.muster.controller.observed.DepartedBrokers;
 import io.muster.controller.observed.ObservedStatus;
+import io.muster.controller.observed.OwnerRequests;
 import io.muster.controller.placement.AllocationLimits;
 import io.muster.controller.placement.CopyReports;
 import io.muster.controller.placement.RecentFailures;
@@ -233,6 +235,16 @@ final class HealingCluster {
             decider.limits(movesMax, Integer.MAX_VALUE);
             decide(new AdvanceOperations());
             decide(settings().balance());
+            agreeToHandOvers();
+        }
+    }
+
+    private void agreeToHandOvers() {
+        OwnerRequests requests = observed.ownerRequests();
+        List<ContinueHandOvers.Request> open = requests.review(nowNs());
+        open.forEach(request -> requests.agreed(request.owner(), List.of(request.id()), List.of(), nowNs()));
+        if (!open.isEmpty()) {
+            requests.end(decide(new ContinueHandOvers(open)));
         }
     }
 
@@ -254,7 +266,6 @@ final class HealingCluster {
         Heartbeat.Builder beat = Heartbeat.newBuilder();
         beat.getStatusBuilder().setOffset(decider.image().nextOffset());
         beat.getStatusBuilder().getPaceBuilder().setPrepareTimeoutMs(prepareTimeoutSeconds * 1_000L);
-        observed.ownerRequests().registered(id, null);
         decider.partitions().stream().filter(state -> state.concerns(id)).forEach(state -> work(id, state, beat));
         observed.publish(id, BrokerReport.empty(broker.epoch(), nowNs()).with(beat.build(), nowNs()));
         observed.recentFailures().report(id, beat.getFailedLeadsList(), beat.getBecameUnreadyList(), false);
@@ -335,9 +346,9 @@ final class HealingCluster {
         }
     }
 
-    private void decide(Command<?> command) {
+    private <R> R decide(Command<R> command) {
         observed.recentFailures().absorb(decider.image(), nowNs());
         decider.reports(observed.observe(decider.image(), nowNs(), decider.wallMs()), CopyReports.ASSUMED);
-        decider.run(command);
+        return decider.run(command);
     }
 }

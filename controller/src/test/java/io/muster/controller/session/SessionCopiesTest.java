@@ -46,12 +46,13 @@ class SessionCopiesTest {
         try (Rig rig = new Rig().lead()) {
             Rig.Client client = rig.client(1);
             long id = rig.ask(create("d")).getResource().getResourceId();
-            report(rig, client, true, stored(id, 1));
+            report(rig, client, true, stored(id, 1).setResource("d"));
             report(rig, client, true, stored(99, 0).setResource("newer"));
 
             assertThatThrownBy(() -> rig.ask(AlterResource.of(AlterResourceRequest.newBuilder()
                             .setName("d")
                             .setPartitions(2)
+                            .setAcceptRemap(true)
                             .build())))
                     .hasMessageContaining("overwrite their data on broker 1");
             assertThatThrownBy(() -> rig.ask(create("newer"))).hasMessageContaining("overwrite their data on broker 1");

@@ -62,14 +62,19 @@ public final class SavedText {
 
     /** The entries of a properties file; see {@link #properties(String)}. */
     public static Properties properties(Path file) throws IOException {
-        String text = decode(bytes(file));
+        return properties(decodeStrictly(bytes(file)));
+    }
+
+    /** Like {@link #decode}, but throws with the number of the first line that has invalid bytes. */
+    public static String decodeStrictly(byte[] bytes) throws IOException {
+        String text = decode(bytes);
         List<String> lines = text.lines().toList();
         for (int i = 0; i < lines.size(); i++) {
             if (lines.get(i).indexOf(INVALID) >= 0 || lines.get(i).indexOf('\0') >= 0) {
                 throw new IOException("line " + (i + 1) + " is not UTF-8; save it as UTF-8");
             }
         }
-        return properties(text);
+        return text;
     }
 
     /** Why a file could not be read, as a clause. */

@@ -30,7 +30,6 @@ final class EnsureResourceCall {
 
     /** @param first an unused call; it sets the deadline */
     EnsureResourceCall(String name, ResourceSpec spec, ChangeOptions options, ControllerCall first) {
-
         this.name = name;
         this.spec = spec;
         this.options = options;

@@ -177,7 +177,7 @@ public final class BrokerKeys {
             Role.BROKERS,
             "Whether a graceful shutdown moves this broker's replicas to other brokers and unregisters it, as "
                     + "`Muster.leave` does. The moves may take three quarters of `shutdown.timeout.ms`. Enable it for "
-                    + "brokers that do not return, such as the pods of a Deployment. Requires format level 6.");
+                    + "brokers that do not return, such as the pods of a Deployment.");
 
     public static final ConfigKey<Boolean> PROOF_OF_DEATH = withDefault(
             "broker.proof.of.death.enabled",

@@ -108,7 +108,7 @@ public final class ControllerKeys {
             Role.VOTERS,
             "The controller forgets a broker that has been down for this long and has no replicas left; `0` means "
                     + "never. A forgotten broker can rejoin. A broker is kept while it has an operator's fence, cordon or "
-                    + "overrides, or an operation in progress. Requires format level 5.");
+                    + "overrides, or an operation in progress.");
 
     public static final ConfigKey<Long> BALANCE_INTERVAL_MS = withDefault(
             "balance.interval.ms",

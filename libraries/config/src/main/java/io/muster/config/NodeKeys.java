@@ -17,7 +17,7 @@ public final class NodeKeys {
             Role.ALL,
             "The id of this node, unique in the cluster. It never changes: formatting writes it into the storage "
                     + "directory. With `auto`, the controller assigns a broker-only node an id of 100000 or more at its first "
-                    + "start, and the node stores it in that directory. `auto` requires format level 5.");
+                    + "start, and the node stores it in that directory.");
 
     /** How far a voter's derived {@code listener} port is below its Raft port. */
     public static final int LISTENER_PORT_DISTANCE = 10;

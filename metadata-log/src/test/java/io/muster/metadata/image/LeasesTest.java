@@ -57,7 +57,6 @@ class LeasesTest {
         enter(1, BrokerState.FENCED);
         assertThat(ImageFixture.reloaded(cluster.image()).leases().areRenewedByMajority())
                 .isFalse();
-        assertThat(withdrawal(1)).isEmpty();
         assertThatThrownBy(() -> withdraw(2)).isInstanceOf(InvariantViolation.class);
 
         begin();

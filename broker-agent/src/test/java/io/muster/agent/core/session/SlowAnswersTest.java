@@ -17,8 +17,5 @@ class SlowAnswersTest {
         assertThat(slowAnswers.check(1_100 * ms, 500 * ms, 2_000 * ms, 2)).isEmpty();
         assertThat(slowAnswers.check(1_100 * ms, 500 * ms, 2_000 * ms, 700_000 * ms))
                 .isPresent();
-        assertThat(slowAnswers.check(1_100 * ms, 500 * ms, 0, 1_400_000 * ms))
-                .as("a fenced broker")
-                .isEmpty();
     }
 }

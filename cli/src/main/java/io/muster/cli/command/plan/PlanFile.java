@@ -3,7 +3,6 @@ package io.muster.cli.command.plan;
 import com.google.common.base.Throwables;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.util.JsonFormat;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
@@ -46,8 +45,11 @@ final class PlanFile {
         try {
             // Protobuf's parser alone would ignore a second plan after the first.
             JsonFormat.parser()
-                    .merge(JsonParser.parseString(SavedText.decode(bytes)).toString(), plan);
-        } catch (InvalidProtocolBufferException e) {
+                    .merge(
+                            JsonParser.parseString(SavedText.decodeStrictly(bytes))
+                                    .toString(),
+                            plan);
+        } catch (IOException e) {
             throw noPlan(source, e);
         } catch (JsonParseException e) {
             throw noPlan(source, Throwables.getRootCause(e));

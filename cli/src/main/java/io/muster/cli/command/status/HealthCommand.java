@@ -105,7 +105,6 @@ public final class HealthCommand extends ReadCommand<StatusReport> {
     }
 
     private static String service(ClusterStatus cluster, Finding.Severity health) {
-
         ServiceCounts counts = cluster.getObserved();
         String unserved = health == Finding.Severity.HEALTHY ? " unserved while they start or move" : " unserved";
         return (counts.getUnserved() == 0 ? "" : ", " + counts.getUnserved() + unserved)

@@ -53,7 +53,6 @@ public final class TopCommand extends ReadCommand<StatusReport> {
     }
 
     private static void printPartitions(ClusterStatus cluster, PrintWriter out) {
-
         ServiceCounts counts = cluster.getObserved();
         out.println("Service: " + counts.getServed() + " served, " + counts.getUnserved() + " unserved, "
                 + counts.getUnknown() + " unknown; " + counts.getFailing() + " failing, " + counts.getStuck()

@@ -115,7 +115,6 @@ public record SaveCheckpoints(List<Report> reports) implements Command<List<Chec
         }
 
         private Optional<String> rejection(long growth) {
-
             return growth <= 0 ? Optional.empty() : context.quota().checkpointShortage(image, growthBytes + growth);
         }
 

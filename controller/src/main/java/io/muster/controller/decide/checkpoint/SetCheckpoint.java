@@ -21,7 +21,6 @@ import java.util.List;
 public record SetCheckpoint(SetCheckpointRequest request) implements AdminCommand<ChangeReply> {
     @Override
     public Decision<ChangeReply> decide(MetadataImage image, DecisionContext context) {
-
         PartitionState state = KnownResources.partition(image, request.getResource(), request.getPartition());
         int bytes = request.getValue().size();
         if (bytes > Checkpoint.MAX_BYTES) {

@@ -69,7 +69,6 @@ public record SetRevocation(SetRevocationRequest request, Voters voters, boolean
 
     @Override
     public Decision<ChangeReply> decide(MetadataImage image, DecisionContext context) {
-
         String subject = subject(request);
         String what = subject.contains("/") ? "All certificates of " + subject : "The certificate " + subject;
         String verb = subject.contains("/") ? " are " : " is ";

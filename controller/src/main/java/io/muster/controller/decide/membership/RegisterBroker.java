@@ -156,7 +156,6 @@ public record RegisterBroker(
 
     /** A process that names no data id keeps that of the last one, so that the next change of it is noticed. */
     private String dataId(MetadataImage image) {
-
         return broker.getDataId().isEmpty()
                 ? image.broker(broker.getBrokerId()).map(Broker::dataId).orElse("")
                 : broker.getDataId();

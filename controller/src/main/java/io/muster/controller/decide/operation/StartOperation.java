@@ -87,7 +87,6 @@ public record StartOperation(StartOperationRequest request, Voters voters) imple
                 && request.getOptions().getByBroker();
         List<Record> records = new ArrayList<>();
         if (isLeave) {
-
             OwnDrain.cancellation(image, ids.get(0)).ifPresent(records::add);
         }
         if (records.isEmpty()) {

@@ -246,9 +246,6 @@ public final class StatusSummary implements LogListener {
 
         for (Kind kind : PartitionProblems.KINDS) {
             int count = PartitionProblems.count(image, kind);
-            if (count == 0 && kind == Kind.BELOW_MIN_READY) {
-                continue; // the status page of release 67b1080a does not know this kind
-            }
             PartitionTrouble.Builder trouble =
                     status.addTroublesBuilder().setKind(kind).setCount(count);
             if (trouble.getCount() > 0) {

@@ -57,7 +57,6 @@ final class VoterChangeHandler {
 
     /** Blocks until the change is validated; Raft's part is asynchronous. */
     void change(ChangeVotersRequest request, MetadataImage image, StreamObserver<ChangeReply> reply) {
-
         NodeRights.check(
                 request,
                 controller.log().replication().voters(),

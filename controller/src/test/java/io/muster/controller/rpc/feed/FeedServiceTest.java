@@ -175,7 +175,10 @@ class FeedServiceTest {
             @Override
             public void applied(List<Applied> steps) {}
         });
-        WatchRequest request = WatchRequest.newBuilder().setExcerptFor(2).build();
+        WatchRequest request = WatchRequest.newBuilder()
+                .setExcerptFor(2)
+                .setMaxFormatLevel(LogCodec.NEWEST_LEVEL)
+                .build();
         FeedServiceGrpc.newStub(voter.channel).watch(request, new StreamObserver<>() {
             @Override
             public void onNext(WatchReply reply) {

@@ -133,7 +133,6 @@ public final class Findings {
 
     private void brokers(ClusterStatus cluster) {
         if (!cluster.getFencingHold().isEmpty()) {
-
             add(WARNING, cluster.getFencingHold(), "muster brokers list", "MusterFencingHeld");
         }
         if (!cluster.getReplicaShortage().isEmpty()) {

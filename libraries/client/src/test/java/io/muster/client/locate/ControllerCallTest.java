@@ -22,8 +22,10 @@ import io.muster.rpc.v1.DescribeNodeReply;
 import io.muster.rpc.v1.DescribeNodeRequest;
 import io.muster.rpc.v1.DumpNodeRequest;
 import io.muster.rpc.v1.Finding;
+import io.muster.rpc.v1.InspectNodeRequest;
 import io.muster.rpc.v1.InspectionServiceGrpc;
 import io.muster.rpc.v1.NodeServiceGrpc;
+import io.muster.rpc.v1.NodeStatus;
 import io.muster.rpc.v1.ReadHistoryReply;
 import io.muster.rpc.v1.ReadHistoryRequest;
 import io.muster.rpc.v1.StatusReport;
@@ -128,7 +130,13 @@ class ControllerCallTest {
         String closed = "127.0.0.1:" + new FreePorts(new Random()).next();
         Follower follower = new Follower();
         follower.controller = closed;
-        Server node = serve(follower);
+        Server node = serve(follower, new InspectionServiceGrpc.InspectionServiceImplBase() {
+            @Override
+            public void inspectNode(InspectNodeRequest request, StreamObserver<NodeStatus> out) {
+                out.onNext(NodeStatus.newBuilder().setId(2).build());
+                out.onCompleted();
+            }
+        });
         try (MusterAdmin admin = MusterAdmin.connect("127.0.0.1:" + node.getPort(), Duration.ofSeconds(2))) {
             StatusReport report = new StatusWatch(admin).whole();
 

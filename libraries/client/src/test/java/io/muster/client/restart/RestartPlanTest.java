@@ -7,6 +7,7 @@ import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.log.v1.BrokerState;
 import io.muster.rpc.v1.BrokerInfo;
+import io.muster.rpc.v1.BrokerStatus;
 import io.muster.rpc.v1.DescribeQuorumReply;
 import io.muster.rpc.v1.ListBrokersReply;
 import io.muster.rpc.v1.Voter;
@@ -24,6 +25,7 @@ class RestartPlanTest {
                 .setId(id)
                 .setRack(rack)
                 .setLeaders(10)
+                .setObserved(BrokerStatus.newBuilder().setUp(true))
                 .setState(BrokerState.UNFENCED);
     }
 
@@ -160,7 +162,7 @@ class RestartPlanTest {
     @Test
     void aBrokerThatIsAwayIsAProblemUnlessItIsSkipped() {
         broker(1, "");
-        broker(2, "").setState(BrokerState.FENCED).setReason("its session ended");
+        broker(2, "").setState(BrokerState.FENCED).clearObserved().setReason("its session ended");
 
         assertThat(plan(RestartScope.ALL).problems())
                 .singleElement()

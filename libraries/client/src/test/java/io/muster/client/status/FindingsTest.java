@@ -231,10 +231,8 @@ class FindingsTest {
     }
 
     @Test
-    void aFencingHoldIsCriticalOnlyInAReleaseWhereItStopsFailover() {
-        cluster.setFencingHold("held").clearObserved();
-        assertThat(Findings.judge(report.clone(), failure, NOW_MS).getHealth()).isEqualTo(Finding.Severity.CRITICAL);
-        cluster.getObservedBuilder().setServed(1);
+    void aFencingHoldIsAWarningBecauseFailoverContinues() {
+        cluster.setFencingHold("held").getObservedBuilder().setServed(1);
         assertThat(Findings.judge(report, failure, NOW_MS).getHealth()).isEqualTo(Finding.Severity.WARNING);
     }
 

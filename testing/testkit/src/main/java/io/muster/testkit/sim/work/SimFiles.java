@@ -34,7 +34,7 @@ public final class SimFiles {
                 .toList();
     }
 
-    /** What the application passes to {@code DataDirectory.stored}. */
+    /** The list of stored partitions. Only a broker of 0.5.0 may pass a partial one. */
     List<Partition> declare(int broker) {
         for (Partition partition : visible(broker)) {
             features.useIf(isOmitted(partition), SimFeature.PARTIAL_LISTS);

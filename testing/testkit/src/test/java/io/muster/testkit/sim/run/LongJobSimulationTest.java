@@ -49,6 +49,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LongJobSimulationTest {
     private static final long MS = 1_000_000;
     private static final long SECOND = 1000 * MS;
+    /** The default shutdown timeout. A move is cancelled one minute after it. */
+    private static final long ACTION_LIMIT = 10 * SECOND;
+
     private static final int OLD = 4;
     private static final int NEW = 5;
     private static final int JOBS = 8;
@@ -365,7 +368,7 @@ class LongJobSimulationTest {
                 withOneBroker(new SimSetup.Work("jobs", JOBS, 1, state, mode, failures), new HastyOwners(true));
         List<Ownership.Hold> jobs = moveOntoJobs(cluster);
 
-        cluster.runFor(20 * SECOND);
+        cluster.runFor(ACTION_LIMIT + 20 * SECOND);
         assertAllServedByOld(cluster, 70);
 
         jobs.forEach(Ownership.Hold::close);
@@ -380,7 +383,7 @@ class LongJobSimulationTest {
         moveOntoJobs(cluster);
 
         killController(cluster);
-        cluster.runFor(65 * SECOND);
+        cluster.runFor(ACTION_LIMIT + 65 * SECOND);
         for (int failover = 0; failover < 5; failover++) {
             killController(cluster);
             assertAllServedByOld(cluster, 10);
