@@ -149,7 +149,7 @@ class OwnResourcesTest implements Workload {
                     .untilAsserted(() -> assertThat(
                                     new StatusWatch(member.admin()).whole().getFindingsList())
                             .extracting(Finding::getSentence)
-                            .anyMatch(sentence -> sentence.contains("handles(\"ledger\") or handlesAll()")));
+                            .anyMatch(sentence -> sentence.contains("handles(\"ledger\", ...)")));
         }
         assertThat(calls).noneMatch(call -> call.contains("ledger"));
 

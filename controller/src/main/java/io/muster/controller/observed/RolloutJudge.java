@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 
 /**
  * Tells a broker's rollout gate what only the controller knows: whether the cluster kept running during its restart, and how its failed
- * and pending partitions fare in other processes. A partition counts as having worked unless one of them reported the same, or the previous
- * process was of a release that reports no failures. Thread-safe.
+ * and pending partitions fare in other processes. A partition counts as having worked unless one of them reported the same.
+ * Thread-safe.
  */
 public final class RolloutJudge {
     private final long termOffset;

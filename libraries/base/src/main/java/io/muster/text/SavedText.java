@@ -36,13 +36,13 @@ public final class SavedText {
         }
     }
 
-    /** The text, without its byte order mark. */
+    /** The text, without byte order marks: joined files have several. */
     @SuppressWarnings("deprecation") // the application's Commons IO may be older than the builder
     public static String decode(byte[] bytes) {
         try (BOMInputStream in = new BOMInputStream(
                 new ByteArrayInputStream(bytes), ByteOrderMark.UTF_8, ByteOrderMark.UTF_16LE, ByteOrderMark.UTF_16BE)) {
             String charset = Objects.requireNonNullElse(in.getBOMCharsetName(), "UTF-8");
-            return new String(in.readAllBytes(), charset);
+            return new String(in.readAllBytes(), charset).replace("\n\uFEFF", "\n");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -32,6 +32,12 @@ class SavedTextTest {
     }
 
     @Test
+    void joinedFilesKeepTheirFirstLines() throws IOException {
+        assertThat(read("\uFEFFa=1\r\n\uFEFFb=2\n".getBytes(StandardCharsets.UTF_8)))
+                .isEqualTo(Map.of("a", "1", "b", "2"));
+    }
+
+    @Test
     void whatCannotBeReadNamesItsCause() {
         assertThatThrownBy(() -> read("a=1\nb=\u00f6\n".getBytes(StandardCharsets.ISO_8859_1)))
                 .hasMessage("line 2 is not UTF-8; save it as UTF-8");

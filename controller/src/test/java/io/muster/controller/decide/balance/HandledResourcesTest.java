@@ -273,7 +273,7 @@ class HandledResourcesTest {
                 .asString()
                 .contains(
                         "mail/0 would have no leader",
-                        "handles(\"mail\") or handlesAll()",
+                        "handles(\"mail\", ...) with all its resources, or handlesAll()",
                         "'muster resources delete mail'");
     }
 

@@ -37,7 +37,8 @@ public record HandledResources(Kind kind, Set<String> names) {
 
     /** How an application takes a resource that it does not handle, as a clause. */
     public static String howToHandle(String resource) {
-        return "call handles(\"" + resource + "\") or handlesAll() on its Muster.Builder";
+        return "call handles(\"" + resource + "\", ...) with all its resources, or handlesAll(), on its Muster.Builder"
+                + " (with Workloads.byResource, add a key)";
     }
 
     public BrokerWorkload toRecord() {
