@@ -25,6 +25,11 @@ public record PeerVersion(int protocol, String version) {
         return new PeerVersion(node.getProtocol(), node.getVersion());
     }
 
+    /** For a node of which only the version is known. */
+    public static boolean isTooOld(String version) {
+        return version.matches("0\\.[0-4]\\..*");
+    }
+
     public boolean isSupported() {
         return protocol > 0 || isPrevious();
     }

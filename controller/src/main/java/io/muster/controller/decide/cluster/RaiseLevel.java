@@ -34,7 +34,7 @@ public record RaiseLevel(long sessionTimeoutMs, LeaseTermsRecord terms) implemen
     public static boolean isNeeded(MetadataImage image) {
         return image.nextOffset() > 0
                 && (image.formatLevel() < LogCodec.OLDEST_RUNNING_LEVEL
-                        || image.leases().terms().getLeaseMs() == 0);
+                        || !image.leases().areRenewedByMajority());
     }
 
     @Override

@@ -98,13 +98,6 @@ public record RegisterBroker(
         }
         checkLevel(image.formatLevel());
         checkUnchanged(old);
-        if (broker.hasWorkload() && !old.workload().isKnown()) {
-            throw new MusterException(
-                    ErrorCode.FAILED_PRECONDITION,
-                    "The process of broker " + old.id()
-                            + " registered before the format level was raised, so the log lacks its"
-                            + " workload and may lack its data id. Restart it.");
-        }
         return OptionalLong.of(old.epoch());
     }
 

@@ -139,17 +139,19 @@ class RegisterBrokerTest {
         assertThat(decider.broker(1).directoryId()).isEqualTo("elsewhere");
     }
 
-    /** Found by the model: the earlier process's message outlived it, and the later one's work would have been granted on. */
     @Test
-    void aProcessThatRegisteredBeforeTheRaiseMustRestart() {
+    void aProcessThatRegisteredBeforeTheRaiseKeepsItsEpoch() {
         Decider raised = Decider.cluster(1);
         Registration same = Decider.record(1).toBuilder()
                 .setWorkload(BrokerWorkload.getDefaultInstance())
                 .build();
+        long epoch = raised.epoch(1);
 
-        assertThatThrownBy(() -> raised.run(new RegisterBroker(same, false))).hasMessageContaining("Restart it");
+        assertThat(raised.broker(1).workload().isKnown()).isFalse();
+        assertThat(raised.run(new RegisterBroker(same, false))).isEqualTo(epoch);
     }
 
+    /** Found by the model: the earlier process's message outlived it, and the later one's work would have been granted on. */
     @Test
     void aLateRegistrationOfAnEarlierProcessTakesNothingFromALaterOne() {
         decider.create("orders", 9, 2);

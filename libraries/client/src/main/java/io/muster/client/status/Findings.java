@@ -23,6 +23,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import io.muster.metadata.record.PeerVersion;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -406,6 +407,11 @@ public final class Findings {
                 node -> node.getCertificateEndMs() > 0 && nowMs > node.getCertificateWarningMs(),
                 "will soon need a new certificate, or a new authority.",
                 "MusterCertificateExpires");
+        warn(
+                nodes,
+                node -> PeerVersion.isTooOld(node.getVersion()),
+                "reported a release that cannot share a cluster with this version. To upgrade, " + PeerVersion.FULL_STOP + ".",
+                "");
         warn(nodes, node -> node.getDifferencesCount() > 0, "found settings that differ between nodes.", "");
         List<String> slowNames = nodes.stream()
                 .flatMap(node -> node.getSlowLookupsList().stream())

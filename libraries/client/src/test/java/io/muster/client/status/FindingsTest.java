@@ -47,6 +47,20 @@ class FindingsTest {
     }
 
     @Test
+    void aNodeOfAnEarlierReleaseIsNamedWithTheUpgradeStep() {
+        report.addNodesBuilder().setId(1).setVersion("0.5.0");
+        report.addNodesBuilder().setId(2).setVersion("0.4.0");
+        report.addNodesBuilder().setId(3).setVersion("0.10.0");
+
+        assertThat(Findings.judge(report, failure, NOW_MS).getFindingsList())
+                .singleElement()
+                .extracting(Finding::getSentence)
+                .asString()
+                .startsWith("Node 2 ")
+                .contains("stop all nodes");
+    }
+
+    @Test
     void anUncleanElectionIsShownWithoutChangingTheHealth() {
         cluster.setUncleanElections("Acknowledged writes of log/0 may be lost");
         assertThat(runbooks()).containsExactly("MusterUncleanElection");
