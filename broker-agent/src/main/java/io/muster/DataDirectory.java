@@ -197,9 +197,10 @@ public final class DataDirectory {
         String next = isIntact ? lastId : hasId ? DataIds.afterUncleanStop(lastId, unique) : unique;
         if (isOlderCopy) {
             LOG.warn(
-                    "{} is an older copy of this broker's data directory, so it counts as a lost disk. Its replicas must catch up before they"
-                            + " lead; 'muster health' names the partitions that have no other copy",
-                    dir);
+                    "{} is an older copy of this broker's data directory, or its {} was deleted, so it counts as a lost disk. Its replicas must"
+                            + " catch up before they lead; 'muster health' names the partitions that have no other copy",
+                    dir,
+                    DataStampFile.FILE);
         } else if (!isIntact && !found.isEmpty()) {
             LOG.warn("The data in {} may have lost writes, so its replicas must catch up before they lead", dir);
         }

@@ -79,7 +79,19 @@ final class DataStampFile implements DataStamp {
 
     @Override
     public OptionalLong value() {
+        if (!isRegistered.get()) {
+            followOtherProcess();
+        }
         return OptionalLong.of(value);
+    }
+
+    /** The process that this one waits to replace may use the same directory, and raise its stamp. */
+    private synchronized void followOtherProcess() {
+        try {
+            value = Math.max(value, read(file).value());
+        } catch (IOException e) {
+            LOG.debug("Cannot read {}; its last stamp applies", file, e);
+        }
     }
 
     @Override
@@ -149,10 +161,13 @@ final class DataStampFile implements DataStamp {
         }
     }
 
-    /** In place: that is atomic within one sector, needs no free block, and shows a backup tool no file that vanishes. */
+    /**
+     * In place: that is atomic within one sector, needs no free block, and shows a backup tool no file that vanishes. But a backup that has a
+     * hard link to the file must keep its stamp.
+     */
     private static void overwrite(Path target, String text) throws IOException {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        if (Files.notExists(target)) {
+        if (Files.notExists(target) || hasOtherLinks(target)) {
             DurableFiles.write(target, bytes);
             return;
         }
@@ -162,6 +177,11 @@ final class DataStampFile implements DataStamp {
             }
             out.truncate(bytes.length).force(false);
         }
+    }
+
+    private static boolean hasOtherLinks(Path target) throws IOException {
+        return !target.getFileSystem().supportedFileAttributeViews().contains("unix")
+                || (int) Files.getAttribute(target, "unix:nlink") > 1;
     }
 
     private static Stamp read(Path source) throws IOException {

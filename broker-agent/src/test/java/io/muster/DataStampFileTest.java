@@ -139,6 +139,30 @@ class DataStampFileTest {
     }
 
     @Test
+    void aBackupOfHardLinksKeepsItsOlderStamp() throws Exception {
+        String id = run(dir);
+        Path backup = Files.createDirectory(root.resolve("links"));
+        try (Stream<Path> files = Files.list(dir)) {
+            for (Path file : files.toList()) {
+                Files.createLink(backup.resolve(file.getFileName()), file);
+            }
+        }
+        run(dir);
+
+        assertIsLostDisk(id, start(backup).stop());
+    }
+
+    @Test
+    void aProcessThatWaitsForAnotherOnItsDirectoryRegistersWithTheNewestStamp() throws Exception {
+        Member first = start(dir).register();
+        Member second = start(dir);
+
+        first.stop();
+
+        assertThat(second.stamp()).isEqualTo(first.stamp());
+    }
+
+    @Test
     void aMovedDirectoryKeepsItsId() throws Exception {
         String id = run(dir);
         assertThat(run(copy(dir))).isEqualTo(id);

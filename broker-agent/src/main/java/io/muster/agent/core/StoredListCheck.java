@@ -61,7 +61,8 @@ final class StoredListCheck {
                 ErrorCode.FAILED_PRECONDITION,
                 "Broker " + settings.nodeId() + " holds a replica of the durable partition " + held.name()
                         + ", and its application does not list its stored partitions. Its data is untouched. "
-                        + StoredLists.remedy(held.resource().name()));
+                        + StoredLists.remedy(held.resource().name())
+                        + " If the quorum needs this node, run 'muster node' on its config file for that command.");
         failure = refusal;
         try {
             settings.data().leaveUnused().run();

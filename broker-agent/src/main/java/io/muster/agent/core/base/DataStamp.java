@@ -11,7 +11,7 @@ public interface DataStamp {
     /** Without a data directory. */
     DataStamp NONE = OptionalLong::empty;
 
-    /** The stamp that is on disk; 0 if the directory has none yet, and empty without a directory. Never blocks. */
+    /** The stamp that is on disk; 0 if the directory has none yet, and empty without a directory. Reads the disk only before the registration. */
     OptionalLong value();
 
     /** The controller has accepted this process, so the stamp may rise. Never blocks. */
