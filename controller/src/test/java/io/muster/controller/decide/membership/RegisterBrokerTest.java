@@ -2,7 +2,6 @@ package io.muster.controller.decide.membership;
 
 import static io.muster.controller.decide.Refusals.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.handover.LeaseOver;

@@ -9,6 +9,7 @@ import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.log.v1.BrokerState;
 import io.muster.log.v1.OperationKind;
+import io.muster.metadata.record.PeerVersion;
 import io.muster.rpc.v1.BrokerInfo;
 import io.muster.rpc.v1.BrokerStatus;
 import io.muster.rpc.v1.ClusterStatus;
@@ -23,7 +24,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import io.muster.metadata.record.PeerVersion;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -410,7 +410,8 @@ public final class Findings {
         warn(
                 nodes,
                 node -> PeerVersion.isTooOld(node.getVersion()),
-                "reported a release that cannot share a cluster with this version. To upgrade, " + PeerVersion.FULL_STOP + ".",
+                "reported a release that cannot share a cluster with this version. To upgrade, " + PeerVersion.FULL_STOP
+                        + ".",
                 "");
         warn(nodes, node -> node.getDifferencesCount() > 0, "found settings that differ between nodes.", "");
         List<String> slowNames = nodes.stream()

@@ -23,7 +23,11 @@ class UnhandledResourceFindingTest {
         assertThat(ObservedFindings.of(cluster.build()))
                 .singleElement()
                 .extracting(Finding::getSentence, STRING)
-                .contains("no workload for mail", "handles(\"mail\", ...) with all its resources", "handlesAll()", "resources delete mail");
+                .contains(
+                        "no workload for mail",
+                        "handles(\"mail\", ...) with all its resources",
+                        "handlesAll()",
+                        "resources delete mail");
 
         cluster.addBrokersBuilder().getWorkloadBuilder().addResources("mail");
         assertThat(ObservedFindings.of(cluster.build())).isEmpty();
