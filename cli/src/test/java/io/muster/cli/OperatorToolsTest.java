@@ -65,6 +65,7 @@ class OperatorToolsTest {
 
     @Test
     void aDurableResourceGrowsOnlyWithConsent() throws IOException {
+        assertThat(muster("balance pause").code()).isZero(); // a move would outdate the plan
         cluster.create("store", ResourceSpec.of(2, 1).durable());
         String grow = "resources alter store --partitions ";
         assertThat(muster("resources alter orders --partitions 3").code()).isZero();
@@ -73,13 +74,15 @@ class OperatorToolsTest {
         assertThat(muster(grow + "3 --dry-run").err()).contains("--accept-remap");
         assertThat(muster(grow + "3 --accept-remap").code()).isZero();
 
+        cluster.await(() -> muster("partitions list --under-replicated -o name").out().isBlank());
         String plan = muster(grow + "4 --accept-remap --dry-run -o json").out();
         Path file = dir.resolve("plan.json");
         String withoutConsent = plan.replaceAll(",\\s*\"acceptRemap\": true", "");
         assertThat(muster("plan apply " + Files.writeString(file, withoutConsent))
                         .err())
                 .contains("--accept-remap");
-        assertThat(muster("plan apply " + Files.writeString(file, plan)).out()).contains("store has 4 partitions");
+        Outcome applied = muster("plan apply " + Files.writeString(file, plan));
+        assertThat(applied.out()).as(applied.err()).contains("store has 4 partitions");
     }
 
     @Test

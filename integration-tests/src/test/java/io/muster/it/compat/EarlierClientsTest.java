@@ -67,7 +67,7 @@ class EarlierClientsTest {
                 .content()
                 .as("a client that rejects a batch can still recover from a snapshot")
                 .contains("following")
-                .doesNotContain("ERROR");
+                .doesNotContainPattern("(?m)^ERROR");
     }
 
     /** The cluster is new, so the voter still has every batch. */

@@ -18,6 +18,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import io.muster.agent.Partition;
+import io.muster.rpc.v1.ResourceInfo;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -180,6 +183,16 @@ public final class Nodes extends ClusterClient implements AutoCloseable {
                 .join(workload);
         running.add(node);
         return node;
+    }
+
+    /** The partitions that an intact disk of the broker has. The applications of these tests store no files. */
+    List<Partition> replicasOf(int broker) {
+        Map<String, Long> ids = admin().listResources().toCompletableFuture().join().getResourcesList().stream()
+                .collect(Collectors.toMap(ResourceInfo::getName, ResourceInfo::getResourceId));
+        return partitions().stream()
+                .filter(each -> each.getReplicasList().contains(broker))
+                .map(each -> new Partition(each.getResource(), ids.get(each.getResource()), each.getPartition()))
+                .toList();
     }
 
     /** The JSON output of a cluster command that must succeed. */

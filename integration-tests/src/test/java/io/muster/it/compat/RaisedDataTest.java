@@ -206,12 +206,13 @@ class RaisedDataTest {
 
     private Muster broker(Nodes nodes, int id) throws IOException {
         Path data = dir.resolve("data-" + id);
+        DataDirectory directory = id < 4 ? DataDirectory.forced(data) : DataDirectory.buffered(data, () -> {});
         return Muster.builder(nodes.configure(
                         id,
                         "broker",
                         "broker.rack=rack-" + id,
                         id < 4 ? "broker.tags=disk=ssd" : "broker.tags=store=log"))
-                .data(id < 4 ? DataDirectory.forced(data) : DataDirectory.buffered(data, () -> {}))
+                .data(directory.storedExactly(nodes.replicasOf(id)))
                 .handlesAll()
                 .shutdownHook(false)
                 .onFailure(exit -> {})

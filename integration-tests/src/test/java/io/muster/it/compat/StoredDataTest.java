@@ -4,6 +4,7 @@ import static io.muster.it.compat.Fixture.voter;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.muster.Muster;
@@ -108,9 +109,11 @@ class StoredDataTest {
             Path voter = voter(nodes);
             Cli.ok("storage restore --new-cluster-id -c", voter, "--from", fixture.file("cluster.backup"));
             nodes.start(voter);
-            nodes.ask("resources resume ledger --accept-loss"); // paused by the restore, and no broker runs
-            if (fixture.level() >= 4) {
-                nodes.ask("resources resume stream --accept-loss");
+            JsonObject recorded = parse(Files.readString(fixture.file("answers/resources_list.json")));
+            for (JsonElement resource : recorded.getAsJsonArray("resources")) {
+                if (!resource.getAsJsonObject().get("paused").getAsBoolean()) { // no broker runs
+                    nodes.ask("resources resume --accept-loss", resource.getAsJsonObject().get("name").getAsString());
+                }
             }
 
             assertThat(fixture.differences(nodes)).isEmpty();
@@ -189,12 +192,7 @@ class StoredDataTest {
         };
         List<Muster> brokers = new ArrayList<>();
         for (int id = 2; id <= 3; id++) {
-            if (Files.exists(dir.resolve("data-" + id))) {
-                brokers.add(dataBrokers.join(id, workload));
-            } else {
-                brokers.add(nodes.start(
-                        nodes.configure(id, "broker", "broker.rack=rack-" + id, "broker.tags=disk=ssd"), workload));
-            }
+            brokers.add(dataBrokers.join(id, workload));
         }
         for (Muster broker : brokers) {
             assertThat(broker.awaitUnfenced(Nodes.TIMEOUT))
