@@ -74,7 +74,8 @@ class OperatorToolsTest {
         assertThat(muster(grow + "3 --dry-run").err()).contains("--accept-remap");
         assertThat(muster(grow + "3 --accept-remap").code()).isZero();
 
-        cluster.await(() -> muster("partitions list --under-replicated -o name").out().isBlank());
+        cluster.await(
+                () -> muster("partitions list --under-replicated -o name").out().isBlank());
         String plan = muster(grow + "4 --accept-remap --dry-run -o json").out();
         Path file = dir.resolve("plan.json");
         String withoutConsent = plan.replaceAll(",\\s*\"acceptRemap\": true", "");

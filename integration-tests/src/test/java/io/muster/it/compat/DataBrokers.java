@@ -29,7 +29,8 @@ final class DataBrokers implements AutoCloseable {
     Muster join(int id, Workload workload) throws IOException {
         Path config = nodes.configure(id, "broker", "broker.rack=rack-" + id, "broker.tags=disk=ssd");
         Path data = Files.createDirectories(dir.resolve("data-" + id));
-        return launch(Muster.builder(config).data(DataDirectory.forced(data).storedExactly(nodes.replicasOf(id))), workload);
+        return launch(
+                Muster.builder(config).data(DataDirectory.forced(data).storedExactly(nodes.replicasOf(id))), workload);
     }
 
     Muster start(int id) throws IOException, InterruptedException {

@@ -112,7 +112,9 @@ class StoredDataTest {
             JsonObject recorded = parse(Files.readString(fixture.file("answers/resources_list.json")));
             for (JsonElement resource : recorded.getAsJsonArray("resources")) {
                 if (!resource.getAsJsonObject().get("paused").getAsBoolean()) { // no broker runs
-                    nodes.ask("resources resume --accept-loss", resource.getAsJsonObject().get("name").getAsString());
+                    nodes.ask(
+                            "resources resume --accept-loss",
+                            resource.getAsJsonObject().get("name").getAsString());
                 }
             }
 
