@@ -98,7 +98,7 @@ class ShippedFilesIT {
 
     @ParameterizedTest
     @CsvSource({
-        "metadata-log, io/muster/error/.*",
+        "libraries/base, io/muster/error/.*",
         "libraries/client, io/muster/(error|client|routes)/.*",
         "broker-agent, io/muster/(?!testkit/).*",
         "voter, io/muster/(?!testkit/).*",

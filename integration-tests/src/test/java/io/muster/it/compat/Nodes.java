@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.IntFunction;
@@ -191,7 +192,7 @@ public final class Nodes extends ClusterClient implements AutoCloseable {
                 .collect(Collectors.toMap(ResourceInfo::getName, ResourceInfo::getResourceId));
         return partitions().stream()
                 .filter(each -> each.getReplicasList().contains(broker))
-                .map(each -> new Partition(each.getResource(), ids.get(each.getResource()), each.getPartition()))
+                .map(each -> new Partition(each.getResource(), Objects.requireNonNull(ids.get(each.getResource())), each.getPartition()))
                 .toList();
     }
 

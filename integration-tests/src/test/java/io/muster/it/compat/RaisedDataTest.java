@@ -156,8 +156,12 @@ class RaisedDataTest {
         } else {
             assertThat(nodes.partitions()).hasSize(partitions(fixture));
         }
-        assertThat(history(nodes))
-                .containsSubsequence(recordedHistory(home))
+        // The other voters joined later, with a snapshot, so their history begins there.
+        long first = configs.size() == 1 ? 0 : nodes.historyFrom(0).get(0).getOffset();
+        List<String> recorded = recordedHistory(home, first);
+        List<String> history = history(nodes);
+        assertThat(history.stream().limit(recorded.size())).containsExactlyElementsOf(recorded);
+        assertThat(history)
                 .filteredOn(sentence -> sentence.startsWith(RAISE))
                 .hasSize(needsRaise(fixture) ? 1 : 0);
         configs.forEach(config -> Cli.ok("log verify -c", config));
@@ -170,12 +174,16 @@ class RaisedDataTest {
                 .toList();
     }
 
-    private static List<String> recordedHistory(Path home) throws IOException {
+    /** The history omits the changes of the clock and of checkpoints. */
+    private static List<String> recordedHistory(Path home, long first) throws IOException {
         JsonElement dump = JsonParser.parseString(Files.readString(home.resolve("log-dump.json")));
         return dump.getAsJsonObject().getAsJsonArray("entries").asList().stream()
                 .map(JsonElement::getAsJsonObject)
                 .filter(entry -> entry.has("batch"))
-                .map(entry -> entry.getAsJsonObject("batch").getAsJsonObject("cause"))
+                .map(entry -> entry.getAsJsonObject("batch"))
+                .filter(batch -> batch.get("baseOffset").getAsLong() >= first)
+                .map(batch -> batch.getAsJsonObject("cause"))
+                .filter(cause -> !cause.get("kind").getAsString().matches("CLOCK|CHECKPOINT"))
                 .map((JsonObject cause) -> cause.get("sentence").getAsString())
                 .toList();
     }

@@ -8,7 +8,9 @@ import io.muster.client.transport.ErrorStatus;
 import io.muster.config.NodeKeys;
 import io.muster.error.ErrorCode;
 import io.muster.net.HostPort;
+import io.muster.rpc.v1.InspectionServiceGrpc;
 import io.muster.rpc.v1.NodeServiceGrpc;
+import java.util.stream.Stream;
 import io.muster.text.OneLine;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -119,9 +121,8 @@ final class CallFailure {
     /** Why an address cannot be used, to be printed after "127.0.0.1:9090: ". */
     static String why(StatusRuntimeException e, ManagedChannel channel) {
         if (description(e.getStatus()).startsWith(UNKNOWN_METHOD)) {
-            // Every release has this method.
-            return description(e.getStatus())
-                            .endsWith(NodeServiceGrpc.getDescribeNodeMethod().getFullMethodName())
+            return Stream.of(NodeServiceGrpc.getDescribeNodeMethod(), InspectionServiceGrpc.getInspectNodeMethod()) // every node has these
+                            .anyMatch(method -> description(e.getStatus()).endsWith(method.getFullMethodName()))
                     ? "a gRPC server, but not a node's listener" + listenerBeside(channel.authority())
                     : "its release does not support this request";
         }
