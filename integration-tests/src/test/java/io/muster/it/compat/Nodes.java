@@ -192,7 +192,8 @@ public final class Nodes extends ClusterClient implements AutoCloseable {
                 .collect(Collectors.toMap(ResourceInfo::getName, ResourceInfo::getResourceId));
         return partitions().stream()
                 .filter(each -> each.getReplicasList().contains(broker))
-                .map(each -> new Partition(each.getResource(), Objects.requireNonNull(ids.get(each.getResource())), each.getPartition()))
+                .map(each -> new Partition(
+                        each.getResource(), Objects.requireNonNull(ids.get(each.getResource())), each.getPartition()))
                 .toList();
     }
 

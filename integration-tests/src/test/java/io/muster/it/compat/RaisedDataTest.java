@@ -161,9 +161,7 @@ class RaisedDataTest {
         List<String> recorded = recordedHistory(home, first);
         List<String> history = history(nodes);
         assertThat(history.stream().limit(recorded.size())).containsExactlyElementsOf(recorded);
-        assertThat(history)
-                .filteredOn(sentence -> sentence.startsWith(RAISE))
-                .hasSize(needsRaise(fixture) ? 1 : 0);
+        assertThat(history).filteredOn(sentence -> sentence.startsWith(RAISE)).hasSize(needsRaise(fixture) ? 1 : 0);
         configs.forEach(config -> Cli.ok("log verify -c", config));
         return voters;
     }

@@ -10,7 +10,6 @@ import io.muster.error.ErrorCode;
 import io.muster.net.HostPort;
 import io.muster.rpc.v1.InspectionServiceGrpc;
 import io.muster.rpc.v1.NodeServiceGrpc;
-import java.util.stream.Stream;
 import io.muster.text.OneLine;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -19,6 +18,7 @@ import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.nio.channels.ClosedChannelException;
 import java.security.cert.CertificateException;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
@@ -121,7 +121,9 @@ final class CallFailure {
     /** Why an address cannot be used, to be printed after "127.0.0.1:9090: ". */
     static String why(StatusRuntimeException e, ManagedChannel channel) {
         if (description(e.getStatus()).startsWith(UNKNOWN_METHOD)) {
-            return Stream.of(NodeServiceGrpc.getDescribeNodeMethod(), InspectionServiceGrpc.getInspectNodeMethod()) // every node has these
+            return Stream.of(
+                                    NodeServiceGrpc.getDescribeNodeMethod(),
+                                    InspectionServiceGrpc.getInspectNodeMethod()) // every node has these
                             .anyMatch(method -> description(e.getStatus()).endsWith(method.getFullMethodName()))
                     ? "a gRPC server, but not a node's listener" + listenerBeside(channel.authority())
                     : "its release does not support this request";
