@@ -194,6 +194,10 @@ class RaisedDataTest {
                 Path target = copy.resolve(dir.relativize(log));
                 FileTree.delete(target);
                 Files.createDirectories(target);
+                Path mark = target.resolve("../../../committed").normalize();
+                if (Files.notExists(mark)) { // a new generation gets it with its first election, before the raise
+                    Files.copy(copy.resolve("node-1/committed"), mark);
+                }
                 try (Stream<Path> parts = Files.list(log)) {
                     for (Path part : parts.toList()) {
                         byte[] bytes = Files.readAllBytes(part);
