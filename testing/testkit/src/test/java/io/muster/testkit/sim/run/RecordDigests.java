@@ -27,7 +27,11 @@ public final class RecordDigests {
             digest.update(applied.batch().getCause().getKindValue());
             applied.batch().getRecordsList().forEach(record -> digest.update(record.toByteArray()));
         });
-        simulation.run(duration, () -> true);
+        try {
+            simulation.run(duration, () -> true);
+        } catch (SimulationFailed e) { // both builds must then fail after the same records
+            System.err.println("The run of seed " + seed + " breaks an invariant; see 'muster simulate'.");
+        }
         return digest.getValue();
     }
 }
