@@ -1,6 +1,10 @@
 package io.muster.testkit.sim.run;
 
+import com.google.protobuf.CodedOutputStream;
+import io.muster.log.v1.Record;
 import io.muster.testkit.sim.node.PlantedBugs;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.stream.LongStream;
 import java.util.zip.CRC32C;
@@ -25,7 +29,7 @@ public final class RecordDigests {
         Simulation simulation = new Simulation(seed, bugs);
         simulation.observe(applied -> {
             digest.update(applied.batch().getCause().getKindValue());
-            applied.batch().getRecordsList().forEach(record -> digest.update(record.toByteArray()));
+            applied.batch().getRecordsList().forEach(record -> digest.update(bytes(record)));
         });
         try {
             simulation.run(duration, () -> true);
@@ -33,5 +37,18 @@ public final class RecordDigests {
             System.err.println("The run of seed " + seed + " breaks an invariant; see 'muster simulate'.");
         }
         return digest.getValue();
+    }
+
+    /** With sorted maps, whose order otherwise differs between JVMs. */
+    private static byte[] bytes(Record record) {
+        byte[] bytes = new byte[record.getSerializedSize()];
+        CodedOutputStream out = CodedOutputStream.newInstance(bytes);
+        out.useDeterministicSerialization();
+        try {
+            record.writeTo(out);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return bytes;
     }
 }
