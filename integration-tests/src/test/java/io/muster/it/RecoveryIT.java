@@ -226,12 +226,9 @@ class RecoveryIT {
 
             setCordon(cluster, 3, false); // the backup has restored the cordon
             done(run(voter, "partitions elect data-moved/0 --unclean --to 3", Map.of()));
-            // Broker 1 has restarted without a stored list, so only the operator knows that it has no newer copy.
-            Distribution.Result unsure = run(voter, "partitions reassign data-moved/1 --replicas 3", Map.of());
-            assertThat(unsure.exitCode()).as(unsure.all()).isEqualTo(1);
-            assertThat(unsure.all()).contains("partitions elect data-moved/1 --unclean --to 3");
-            done(run(voter, "partitions elect data-moved/1 --unclean --to 3", Map.of()));
-            done(run(voter, "partitions reassign data-moved/1 --replicas 3", Map.of()));
+            // The stored list of broker 1 shows that it has no newer copy.
+            assertThat(done(run(voter, "partitions reassign data-moved/1 --replicas 3", Map.of())))
+                    .contains("continues from the copy on broker 3");
             done(run(voter, "resources resume data-moved", Map.of()));
             awaitWrites(cluster, store, 3, moved);
             assertAllWritesAreOn(store, 3, all);
