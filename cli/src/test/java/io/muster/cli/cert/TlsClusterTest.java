@@ -25,6 +25,7 @@ import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.Generation;
+import io.muster.metadata.record.LogCodec;
 import io.muster.net.HostPort;
 import io.muster.quorum.wire.RatisIds;
 import io.muster.rpc.v1.AdminServiceGrpc;
@@ -334,7 +335,10 @@ class TlsClusterTest {
             try {
                 CompletableFuture<WatchReply> end = new CompletableFuture<>();
                 AtomicInteger received = new AtomicInteger();
-                FeedServiceGrpc.newStub(channel).watch(WatchRequest.getDefaultInstance(), new StreamObserver<>() {
+                WatchRequest request = WatchRequest.newBuilder()
+                        .setMaxFormatLevel(LogCodec.NEWEST_LEVEL)
+                        .build();
+                FeedServiceGrpc.newStub(channel).watch(request, new StreamObserver<>() {
                     @Override
                     public void onNext(WatchReply reply) {
                         received.incrementAndGet();
