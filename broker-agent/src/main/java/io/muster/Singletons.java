@@ -1,5 +1,6 @@
 package io.muster;
 
+import io.muster.text.OneLine;
 import io.muster.agent.ResourceDetails;
 import io.muster.agent.Workload;
 import io.muster.client.ResourceSpec;
@@ -23,11 +24,16 @@ final class Singletons {
 
     private final Map<String, Workload> workloads = new HashMap<>();
 
-    static ResourceSpec spec(String name) {
+    /** @param use such as "a singleton" */
+    static void checkName(String name, String use) {
         if (!NAME.matcher(name).matches()) {
-            throw new IllegalArgumentException("The name '" + name
-                    + "' is invalid for a singleton; use 1 to 200 letters, digits, dots, underscores or dashes.");
+            throw new IllegalArgumentException("The name '" + OneLine.of(name, 250) + "' is invalid for " + use
+                    + "; use 1 to 200 letters, digits, dots, underscores or dashes.");
         }
+    }
+
+    static ResourceSpec spec(String name) {
+        checkName(name, "a singleton");
         return ResourceSpec.of(1, 1).onBrokersWith(CodeTags.of(name)).property(Resource.OPTIONAL_PROPERTY, "true");
     }
 

@@ -82,8 +82,9 @@ final class LocalReplica {
         }
     }
 
-    void follow(Assignment assignment, int me, Map<String, String> tags) {
-        retarget(target.next(assignment, me).forProcessWith(tags));
+    void follow(Assignment assignment, int me, boolean hasCode) {
+        ReplicaTarget next = target.next(assignment, me);
+        retarget(hasCode ? next : next.withoutCode());
         PartitionState state = assignment.state();
         if (copy != null && state != null) {
             copy.follow(state, target.unconfirmed(), me);

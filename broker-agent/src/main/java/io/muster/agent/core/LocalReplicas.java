@@ -1,5 +1,6 @@
 package io.muster.agent.core;
 
+import io.muster.metadata.image.broker.CodeTags;
 import io.muster.agent.Partition;
 import io.muster.agent.core.lease.Standing;
 import io.muster.agent.core.port.AgentListener;
@@ -141,6 +142,21 @@ final class LocalReplicas {
         stand(now, followAll(changes, nowNs), nowNs);
     }
 
+    /** Follows the changes of this process's entries, in the image or by the application. */
+    void followEntries(long nowNs) {
+        MetadataImage image = host.image();
+        do {
+            List<Assignment> changes = reports.entries().follow(image).stream()
+                    .flatMap(name -> image.resource(name).flatMap(resource -> image.partition(resource.id(), 0)).stream())
+                    .filter(state -> state.concerns(me))
+                    .map(state -> AssignmentReader.read(state, image))
+                    .toList();
+            if (!changes.isEmpty()) {
+                steps.convergeAll(followAll(changes, nowNs), nowNs);
+            }
+        } while (reports.entries().retire(replicas::containsKey));
+    }
+
     private List<LocalReplica> followAll(List<Assignment> some, long nowNs) {
         List<LocalReplica> touched = new ArrayList<>(some.size());
         for (Assignment assignment : some) {
@@ -159,7 +175,10 @@ final class LocalReplicas {
             if (state != null && state.resource().isDurable()) {
                 inventory.attach(replica);
             }
-            replica.follow(assignment, me, tags);
+            boolean hasCode = state == null
+                    || !CodeTags.lacksAny(tags, state.resource().requiredTags())
+                    || reports.entries().claims(replica.partition(), host.image());
+            replica.follow(assignment, me, hasCode);
             replicated.follow(replica, state);
             touched.add(replica);
         }

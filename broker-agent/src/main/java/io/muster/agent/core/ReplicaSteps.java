@@ -89,7 +89,8 @@ final class ReplicaSteps {
                 waits,
                 new HandOverConsent(clock::getAsLong, outputs.canDelayActions(), ownerships::limits),
                 new StartingLeads(settings, outputs::isQueued),
-                new VitalsReport(settings, replicas));
+                new EntryReports(settings, outputs.entries()),
+                new VitalsReport(settings, replicas, outputs.entries()));
         this.calls = new ReplicaCalls(ownerships, replicated, reports, outputs);
         this.outcomes = new CallOutcomes(me, retries, reports, listener);
     }
@@ -133,6 +134,7 @@ final class ReplicaSteps {
         outcomes.returned(replica, call, result == CallResult.CANCELLED ? null : failure, nowNs);
         if (call.kind() == CallbackKind.LEAD && result == CallResult.SUCCEEDED) {
             reports.vitals().neverServed().served(replica.partition().resourceId());
+            reports.entries().led(Objects.requireNonNull(call.ownership()));
         }
         boolean othersWaited = call.kind() == CallbackKind.LEAD && leadAdmission.ended(replica);
         converge(replica, nowNs);

@@ -2,7 +2,6 @@ package io.muster.agent.core;
 
 import io.muster.log.v1.OwnershipMode;
 import io.muster.metadata.image.PartitionState;
-import io.muster.metadata.image.broker.CodeTags;
 import io.muster.metadata.image.resource.Resource;
 import java.time.Duration;
 import java.util.Map;
@@ -70,18 +69,13 @@ record ReplicaTarget(
         return state.isReady(me) ? Membership.READY : state.isAdding(me) ? Membership.ADDING : Membership.NOT_READY;
     }
 
-    /** A replica of an earlier process stays here while no broker has its code. This application must get no call for it. */
-    ReplicaTarget forProcessWith(Map<String, String> tags) {
-        return resource != null && CodeTags.lacksAny(tags, resource.requiredTags())
-                ? new ReplicaTarget(
-                        resource,
-                        Membership.NONE,
-                        leaderEpoch,
-                        leads() ? Duty.NONE : duty,
-                        strikes,
-                        awaitsRepair,
-                        unconfirmed)
-                : this;
+    /**
+     * The target for a process that has neither the resource's code nor an entry in its election. The image leaves the replica here while no
+     * broker has, and this application must get no further call for it. A leadership is released without waiting for the revoke.
+     */
+    ReplicaTarget withoutCode() {
+        return new ReplicaTarget(
+                resource, Membership.NONE, leaderEpoch, leads() ? Duty.RELEASE : duty, strikes, awaitsRepair, unconfirmed);
     }
 
     ReplicaTarget unassigned() {

@@ -43,13 +43,16 @@ final class Reports {
     private final ActionWaits waits;
     private final HandOverConsent consent;
     private final StartingLeads starting;
+    private final EntryReports entries;
 
     Reports(
             CallDeadlines deadlines,
             ActionWaits waits,
             HandOverConsent consent,
             StartingLeads starting,
+            EntryReports entries,
             VitalsReport vitals) {
+        this.entries = entries;
         this.waits = waits;
         this.vitals = vitals;
         this.deadlines = deadlines;
@@ -63,6 +66,10 @@ final class Reports {
 
     StartingLeads starting() {
         return starting;
+    }
+
+    EntryReports entries() {
+        return entries;
     }
 
     LossReports losses() {
@@ -185,6 +192,7 @@ final class Reports {
                 || failing.hasUnsent()
                 || led.hasUnsent()
                 || losses.hasUnsent()
+                || entries.hasUnsent()
                 || replication.hasUnsent()
                 || waits.hasUnsent()
                 || consent.hasUnsent()
@@ -202,6 +210,7 @@ final class Reports {
         status.repeatAll();
         vitals.repeatAll();
         starting.repeatAll();
+        entries.repeatAll();
         consent.clear();
     }
 
@@ -232,6 +241,7 @@ final class Reports {
         waits.fill(heartbeat, nowNs);
         consent.fill(heartbeat);
         losses.fill(heartbeat);
+        entries.fill(heartbeat, nowNs);
         replication.fill(heartbeat, nowNs);
         progress.fill(heartbeat, nowNs);
     }

@@ -1,5 +1,6 @@
 package io.muster.agent.core;
 
+import io.muster.agent.core.port.ElectionEntries;
 import io.muster.agent.Partition;
 import io.muster.agent.core.FailedPartitions.Failure;
 import io.muster.agent.core.FailedPartitions.Kind;
@@ -53,6 +54,7 @@ final class RolloutGate {
     private final int me;
     private final HandledResources workload;
     private final Map<Partition, LocalReplica> replicas;
+    private final ElectionEntries entries;
     private final FailingJobs jobs;
     private final RetrySchedule schedule;
     private final NeverServedResources neverServed;
@@ -68,6 +70,9 @@ final class RolloutGate {
     private Start start = Start.UNDECIDED;
     private boolean isInMaintenance;
     private boolean wasOpen;
+    /** It has joined without work, and has entered no election. */
+    private boolean isIdle;
+
     private long offset;
     private long checkAtNs = Long.MIN_VALUE;
     /** Since when it has been ready and outside maintenance. */
@@ -76,6 +81,7 @@ final class RolloutGate {
     /** Since when it has been open without a failure, and not because of a cordon. */
     private long calmSinceNs = Nanos.NEVER;
 
+    private long joinedNs = Nanos.NEVER;
     private long newestTrialNs = Long.MIN_VALUE;
     private long lastLeadNs = Nanos.NEVER;
 
@@ -83,6 +89,7 @@ final class RolloutGate {
     RolloutGate(
             AgentSettings settings,
             Map<Partition, LocalReplica> replicas,
+            ElectionEntries entries,
             FailingJobs jobs,
             RetrySchedule schedule,
             NeverServedResources neverServed) {
@@ -91,8 +98,10 @@ final class RolloutGate {
         this.me = settings.nodeId();
         this.workload = settings.workload();
         this.replicas = replicas;
+        this.entries = entries;
         this.jobs = jobs;
-        this.status = workload.equals(HandledResources.NONE) ? PASSED : waiting("it has not joined yet");
+        this.isIdle = workload.equals(HandledResources.NONE);
+        this.status = isIdle ? PASSED : waiting("it has not joined yet");
     }
 
     /** @param sinceNs {@link Nanos#NEVER} if the condition does not hold */
@@ -123,13 +132,27 @@ final class RolloutGate {
 
     /** Null if the resource needs none. */
     private @Nullable ResourceTrial openTrial(Partition partition, long nowNs) {
-        if (hasPassed() || proven.contains(partition.resourceId()) || workload.excludes(partition.resource())) {
+        if (hasPassed() || proven.contains(partition.resourceId()) || isForeign(partition)) {
             return null;
         }
         return trials.computeIfAbsent(partition.resourceId(), unused -> {
             newestTrialNs = nowNs;
             return new ResourceTrial(partition.resourceId(), schedule, neverServed);
         });
+    }
+
+    private boolean isForeign(Partition partition) {
+        return workload.excludes(partition.resource()) && entries.of(partition) == null;
+    }
+
+    /** The first entry of a member without other work shows that it runs an application, whose failures count from now on. */
+    void entered(long nowNs) {
+        if (isIdle && joinedNs > nowNs - FINAL_AFTER_NS) {
+            wasOpen = true;
+            calmSinceNs = joinedNs;
+            status = PROVISIONAL;
+        }
+        isIdle = false;
     }
 
     private boolean isPending(LocalReplica replica) {
@@ -152,7 +175,7 @@ final class RolloutGate {
 
     void failed(LocalReplica replica, Kind kind, String reason, long nowNs) {
         Partition partition = replica.partition();
-        if (workload.excludes(partition.resource()) || !replica.isAssigned()) {
+        if (isForeign(partition) || !replica.isAssigned()) {
             return;
         }
         calmSinceNs = Nanos.NEVER;
@@ -189,6 +212,7 @@ final class RolloutGate {
     /** @param self null until the image shows this process */
     void tick(MetadataImage image, @Nullable Broker self, boolean isReady, long nowNs) {
         offset = image.nextOffset();
+        joinedNs = isReady ? Math.min(joinedNs, nowNs) : joinedNs;
         availableSinceNs = isReady && !isInMaintenance ? Math.min(availableSinceNs, nowNs) : Nanos.NEVER;
         boolean hasNoEvidence =
                 failures.all().isEmpty() && pending.isEmpty() && evidence.equals(RolloutEvidence.getDefaultInstance());

@@ -1,5 +1,6 @@
 package io.muster.agent.core;
 
+import io.muster.agent.core.port.ElectionEntries;
 import io.muster.agent.Partition;
 import io.muster.agent.core.base.AgentSettings;
 import io.muster.agent.core.base.ApplicationText;
@@ -42,9 +43,9 @@ final class VitalsReport {
     private record Gap(long lengthMs, long endedNs) {}
 
     /** @param replicas the live table */
-    VitalsReport(AgentSettings settings, Map<Partition, LocalReplica> replicas) {
+    VitalsReport(AgentSettings settings, Map<Partition, LocalReplica> replicas, ElectionEntries entries) {
         this.neverServed = new NeverServedResources(settings, retries);
-        this.rollout = new RolloutGate(settings, replicas, jobs, retries, neverServed);
+        this.rollout = new RolloutGate(settings, replicas, entries, jobs, retries, neverServed);
     }
 
     RolloutGate rollout() {

@@ -1,5 +1,8 @@
 package io.muster.agent.shell;
 
+import io.muster.agent.core.port.ElectionEntry;
+import io.muster.agent.core.port.ElectionEntries;
+import java.util.List;
 import io.muster.agent.Partition;
 import io.muster.agent.Workload;
 import io.muster.agent.core.AgentCore;
@@ -76,6 +79,7 @@ public final class Agent implements AutoCloseable {
     private final Inbox inbox = new Inbox(ComputeSlots.SHARED);
     private final AgentCore core;
     private final LeadMarks marks;
+    private final ElectionEntries entries = new ElectionEntries();
     private final Application application;
     private final CallbackRunner runner;
     private final HealthProbe health;
@@ -120,7 +124,7 @@ public final class Agent implements AutoCloseable {
         this.settings = settings;
         this.channels = channels;
         this.marks = marks;
-        this.application = new Application(workload);
+        this.application = new Application(workload, entries);
         this.runner = new CallbackRunner(
                 application,
                 settings.maxCallbackThreads(),
@@ -151,7 +155,7 @@ public final class Agent implements AutoCloseable {
                 settings,
                 CLOCK,
                 new SplittableRandom(),
-                new Outputs(session, voters, feed, application, runner, stages, inbox),
+                new Outputs(session, voters, feed, application, entries, runner, stages, inbox),
                 new AgentListeners(listener, leaseEvents));
         this.timer = new SessionTimer(core, inbox, CLOCK, voters);
         this.leaseNs = core.leaseNs();
@@ -365,6 +369,27 @@ public final class Agent implements AutoCloseable {
         Map<String, String> copy = Map.copyOf(endpoints);
         Registrations.checkEndpoints(settings, copy);
         inbox.add((agent, nowNs) -> agent.announce(copy, nowNs));
+    }
+
+    /** See {@link io.muster.Muster#enter(String, Workload)}. */
+    public ElectionEntry enter(String name, Workload workload) {
+        ElectionEntry entry = entries.open(name, workload, CLOCK.getAsLong());
+        health.start(settings.heartbeatIntervalMs(), inbox::wake);
+        inbox.addUrgent((agent, nowNs) -> agent.enterElection(entry, nowNs));
+        return entry;
+    }
+
+    /** Returns when the agent's thread has ended the entry. That thread never waits for the application, so a callback may call this. */
+    public void leave(ElectionEntry entry) {
+        if (!entry.left().isDone()) {
+            inbox.addUrgent((agent, nowNs) -> agent.leaveElection(entry, nowNs));
+            entry.left().join();
+        }
+    }
+
+    /** The open entries. */
+    public List<ElectionEntry> entries() {
+        return entries.open();
     }
 
     /** The state of the application's data directory; a problem makes the broker unhealthy. Any thread may call this. */

@@ -62,7 +62,7 @@ final class Inbox implements SessionClient.Events, FeedListener {
         news.release();
     }
 
-    private void addUrgent(Input input) {
+    void addUrgent(Input input) {
         urgent.add(input);
         news.release();
     }

@@ -1,5 +1,6 @@
 package io.muster.agent.shell;
 
+import io.muster.agent.core.port.ElectionEntries;
 import io.muster.agent.Partition;
 import io.muster.agent.core.port.AgentOutputs;
 import io.muster.agent.core.port.Callback;
@@ -20,6 +21,7 @@ record Outputs(
         VoterConnections voters,
         Feed feed,
         Application application,
+        ElectionEntries entries,
         CallbackRunner runner,
         Executor stages,
         Inbox inbox)
@@ -46,7 +48,7 @@ record Outputs(
 
     @Override
     public boolean isImplemented(CallbackKind kind, Partition partition) {
-        return Application.isImplemented(application.workload(), kind, partition);
+        return Application.isImplemented(application.workloadOf(partition), kind, partition);
     }
 
     @Override

@@ -1,5 +1,9 @@
 package io.muster.agent.work;
 
+import io.muster.agent.core.port.ElectionEntry;
+import io.muster.agent.core.port.ElectionEntries;
+import java.util.stream.Stream;
+import java.util.List;
 import io.muster.agent.Ownership;
 import io.muster.agent.Partition;
 import io.muster.agent.Preparation;
@@ -43,14 +47,30 @@ public final class Application {
     };
 
     private final Workload workload;
+    private final ElectionEntries entries;
     private final Boundary boundary = new Boundary();
 
+    /** For an application that enters no election. */
     public Application(Workload workload) {
-        this.workload = Objects.requireNonNull(workload, "the workload");
+        this(workload, new ElectionEntries());
     }
 
-    public Workload workload() {
-        return workload;
+    public Application(Workload workload, ElectionEntries entries) {
+        this.workload = Objects.requireNonNull(workload, "the workload");
+        this.entries = entries;
+    }
+
+    /** The workload that gets the partition's calls. */
+    public Workload workloadOf(Partition partition) {
+        ElectionEntry entry = entries.of(partition);
+        return entry == null ? workload : entry.workload();
+    }
+
+    /** The member's own workload, and those of its open entries. */
+    private List<Workload> workloads() {
+        return Stream.concat(Stream.of(workload), entries.open().stream().map(ElectionEntry::workload))
+                .distinct()
+                .toList();
     }
 
     private static boolean isDefault(Class<?> type, String method, Class<?>... parameters) {
@@ -62,12 +82,12 @@ public final class Application {
     }
 
     boolean hasHealthCheck() {
-        return !isDefault(workload.getClass(), "unhealthyReason");
+        return workloads().stream().anyMatch(each -> !isDefault(each.getClass(), "unhealthyReason"));
     }
 
     /** True if a call of this kind would do nothing: a million replicas need not wait for a thread each. */
     public boolean ignores(CallbackKind kind, Partition partition) {
-        Workload target = targetOf(workload, partition);
+        Workload target = targetOf(workloadOf(partition), partition);
         return target != null && DEFAULTS.get(target.getClass()).contains(kind);
     }
 
@@ -86,7 +106,7 @@ public final class Application {
     /** Makes the call on this thread. Completes with what it threw or its stage failed with; with null if it succeeded. Throws nothing. */
     public CompletableFuture<@Nullable Throwable> call(Callback callback) {
         CompletableFuture<@Nullable Throwable> ofStage = new CompletableFuture<>();
-        Throwable thrown = boundary.make(() -> dispatch(workload, callback)
+        Throwable thrown = boundary.make(() -> dispatch(workloadOf(callback.partition()), callback)
                 .whenComplete((result, failure) ->
                         ofStage.complete(failure == null ? null : ApplicationFailure.of(unwrapped(failure)))));
         return thrown == null ? ofStage : CompletableFuture.completedFuture(thrown);
@@ -104,13 +124,26 @@ public final class Application {
     /** Calls {@code leaseSuspended} or {@code leaseResumed}; returns what it threw, null if it returned. Throws nothing. */
     @Nullable
     Throwable tellOfLease(boolean isSuspended) {
-        return boundary.make(isSuspended ? workload::leaseSuspended : workload::leaseResumed);
+        Throwable first = null;
+        for (Workload each : workloads()) {
+            Throwable thrown = boundary.make(isSuspended ? each::leaseSuspended : each::leaseResumed);
+            first = first == null ? thrown : first;
+        }
+        return first;
     }
 
     /** Why the application is unhealthy, as one line; empty when it is healthy. Throws nothing. */
     public String unhealthyReason() {
+        return workloads().stream()
+                .map(this::unhealthyReason)
+                .filter(reason -> !reason.isEmpty())
+                .findFirst()
+                .orElse("");
+    }
+
+    private String unhealthyReason(Workload asked) {
         String[] answer = {""};
-        Throwable failure = boundary.make(() -> answer[0] = ApplicationText.logged(workload.unhealthyReason()));
+        Throwable failure = boundary.make(() -> answer[0] = ApplicationText.logged(asked.unhealthyReason()));
         return failure == null
                 ? answer[0]
                 : ApplicationText.logged("the application's health check failed: " + failure);

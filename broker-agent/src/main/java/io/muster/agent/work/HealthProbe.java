@@ -1,8 +1,10 @@
 package io.muster.agent.work;
 
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import io.muster.task.Surviving;
 import io.muster.task.Threads;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -15,6 +17,7 @@ public final class HealthProbe implements AutoCloseable {
     private final Application application;
     private final LongSupplier clock;
     private final ScheduledExecutorService thread;
+    private final AtomicBoolean hasStarted = new AtomicBoolean();
     private volatile String answer = "";
     private volatile boolean asking;
     private volatile long askedNs;
@@ -23,12 +26,12 @@ public final class HealthProbe implements AutoCloseable {
     public HealthProbe(Application application, LongSupplier clock) {
         this.application = application;
         this.clock = clock;
-        this.thread = Executors.newSingleThreadScheduledExecutor(Threads.daemons("muster-health"));
+        this.thread = new ScheduledThreadPoolExecutor(1, Threads.daemons("muster-health"), new ThreadPoolExecutor.DiscardPolicy());
     }
 
-    /** Starts checking, with this pause between two checks, unless the application has no check. */
+    /** Starts checking, with this pause between two checks, unless it has started or the application has no check yet. */
     public void start(long pauseMs, Runnable onChange) {
-        if (!application.hasHealthCheck()) {
+        if (hasStarted.get() || !application.hasHealthCheck() || hasStarted.getAndSet(true)) {
             return;
         }
         Runnable check = () -> {

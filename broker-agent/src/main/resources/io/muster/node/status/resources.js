@@ -59,6 +59,7 @@ function policy({failures = {}, ...resource}) {
     'Prepare timeout': time(failures.prepareTimeoutMs),
     'Weight': resource.weight,
     'Required tags': tags(resource.requiredTags),
+    ...resource.candidates?.length && {'Candidates': resource.candidates.join(', ')},
     ...resource.colocatedWith && {'Colocated with': resourceLink(resource.colocatedWith)},
     ...resource.apartFrom && {'Apart from': resourceLink(resource.apartFrom)}});
 }

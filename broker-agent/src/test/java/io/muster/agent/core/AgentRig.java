@@ -1,5 +1,6 @@
 package io.muster.agent.core;
 
+import io.muster.agent.core.port.ElectionEntries;
 import io.muster.agent.Ownership;
 import io.muster.agent.Partition;
 import io.muster.agent.core.base.AgentSettings;
@@ -42,6 +43,7 @@ import org.jspecify.annotations.Nullable;
 
 /** An agent core (broker 1) with a clock, a controller, a sole voter and an application that the test plays by hand. */
 final class AgentRig implements AgentOutputs, AgentListener {
+    private final ElectionEntries entries = new ElectionEntries();
     static final int ME = 1;
     static final long MS = 1_000_000L;
 
@@ -165,6 +167,11 @@ final class AgentRig implements AgentOutputs, AgentListener {
     @Override
     public void cancel(Callback callback) {
         cancelled.add(callback);
+    }
+
+    @Override
+    public ElectionEntries entries() {
+        return entries;
     }
 
     @Override

@@ -1,5 +1,8 @@
 package io.muster.controller.explain;
 
+import io.muster.controller.placement.Dormancy;
+import io.muster.controller.placement.Candidacies;
+import java.util.List;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.need.Need;
@@ -88,6 +91,9 @@ public final class PartitionExplanation {
             return "A hand-over waits for guarded actions on broker " + state.leader() + ", which serves it meanwhile. "
                     + WaitingMoves.remedy(state);
         }
+        if (Dormancy.isDormant(image, state)) {
+            return "It is dormant: no running broker has its code or has entered its election.";
+        }
         if (Blocker.blocksMoves(image, state)) {
             return "It does not move: " + Blocker.of(image, state).explain(state) + ".";
         }
@@ -145,6 +151,10 @@ public final class PartitionExplanation {
 
     /** What balance means to do with a partition that is placed on its own. */
     private String balance() {
+        List<Integer> candidates = Candidacies.of(image, state.resource());
+        if (!candidates.isEmpty()) {
+            return "It does not move: " + Reasons.STAYS_WITH_OWNER + ". Entered: " + Sentences.brokers(candidates) + ".";
+        }
         if (image.sets().isPinned(state.slot())) {
             return "It does not move: an operator has pinned it; 'muster partitions unpin " + state.name()
                     + "' unpins it.";
@@ -203,11 +213,19 @@ public final class PartitionExplanation {
         if (state.isRemoving(broker)) {
             return "It drops its replica when another broker's is ready.";
         }
+        if (Candidacies.isElection(image, state.resource())) {
+            return brokers.handlesById(broker, state.resource())
+                    ? "It has entered the election."
+                    : "It has not entered the election, and only holds its place.";
+        }
         return Sentences.begin(placement.share(broker))
                 + (state.isReady(broker) ? "." : "; its replica is not ready yet.");
     }
 
     private String whyNot(int broker) {
+        if (Candidacies.of(image, state.resource()).contains(broker) && state.leader() != PartitionState.NONE) {
+            return "It has entered the election, and waits while broker " + state.leader() + " owns it.";
+        }
         if (brokers.recentFailures().avoids(broker)) {
             return "It " + Reasons.AVOIDED + ".";
         }

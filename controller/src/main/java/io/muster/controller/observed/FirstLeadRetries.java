@@ -1,5 +1,6 @@
 package io.muster.controller.observed;
 
+import io.muster.controller.placement.Candidacies;
 import static io.muster.controller.placement.RecentFailures.mayMoveForRetry;
 import static io.muster.metadata.image.PartitionState.NONE;
 
@@ -78,6 +79,7 @@ final class FirstLeadRetries {
     private static boolean isFree(Observation observation, PartitionState state) {
         return state.leader() != NONE
                 && !state.isMoving()
+                && !Candidacies.isElection(observation.image(), state.resource())
                 && observation.service(state) == Service.SERVED
                 && observation.image().suspect(state.slot()).isEmpty();
     }

@@ -1,5 +1,6 @@
 package io.muster.controller.observed;
 
+import io.muster.controller.placement.Candidacies;
 import io.muster.client.status.RolloutGates;
 import io.muster.controller.placement.Dormancy;
 import io.muster.controller.placement.Evidence;
@@ -185,7 +186,11 @@ public final class Observation implements Evidence {
                             .filter(state -> state.leader() != id && state.leaderEpoch() > failed.getValue())
                             .filter(state -> service(state) == Service.SERVED)
                             .isPresent())) {
-                answer.addServedElsewhere(resourceId);
+                if (Candidacies.isElection(image, image.resource(resourceId).orElseThrow())) {
+                    answer.addDeletedResources(resourceId); // there is no retry, so the broker forgets the failure
+                } else {
+                    answer.addServedElsewhere(resourceId);
+                }
             }
         }
         return answer.build();

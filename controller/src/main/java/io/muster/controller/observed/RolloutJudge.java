@@ -1,5 +1,6 @@
 package io.muster.controller.observed;
 
+import io.muster.controller.placement.Candidacies;
 import io.muster.client.status.RolloutGates;
 import io.muster.controller.placement.BrokerUse;
 import io.muster.metadata.image.MetadataImage;
@@ -113,10 +114,14 @@ public final class RolloutJudge {
         if (state == null || state.resource().isPaused()) {
             return verdict.setObsolete(true);
         }
-        return verdict.setServedElsewhere(state.leader() != broker
+        boolean isServedElsewhere = state.leader() != broker
                 && observation.service(state) == Service.SERVED
                 && !observation.jobs().isFailing(state) // its new owner may not have run it yet
-                && !observation.broker(state.leader()).report().rollout().lists(failure));
+                && !observation.broker(state.leader()).report().rollout().lists(failure);
+        // An election is not taken from its owner for a retry, so the broker could never clear the failure.
+        return isServedElsewhere && Candidacies.isElection(image, state.resource())
+                ? verdict.setObsolete(true)
+                : verdict.setServedElsewhere(isServedElsewhere);
     }
 
     private boolean isExcused(int broker, FailedPartition failure, long untilOffset) {

@@ -227,6 +227,20 @@ public final class BrokerIndex {
         return uses[index];
     }
 
+    /** This decision changes the broker's entries. */
+    public void setEntries(Broker changed) {
+        brokers[indexOf(changed.id())] = changed;
+        answers.forget();
+    }
+
+    /** True if the broker has entered the resource's election, and only a cordon, a drain or maintenance could keep it from leading. */
+    public boolean isAvailableCandidate(int index, Resource resource) {
+        return brokers[index].isCandidate(resource)
+                && brokers[index].carries(resource.requiredTags())
+                && !isFull(index)
+                && may(Question.LEAD_AS_LAST_RESORT, index, resource);
+    }
+
     /** This decision changes what is planned for the broker. */
     public void setUse(int id, BrokerUse use) {
         int index = indexOf(id);
@@ -350,6 +364,9 @@ public final class BrokerIndex {
 
     /** Why the rules say no, one clause; empty if they do not. */
     public String objection(Question question, int index, Resource resource) {
+        if (!brokers[index].hasCode(resource) && Candidacies.isElection(image, resource)) {
+            return "broker " + id(index) + " has not entered the election " + resource.name();
+        }
         boolean lacksList = Handlers.lacksOnlyList(brokers[index], resource);
         String objection = rules.objection(
                 question,

@@ -1,5 +1,6 @@
 package io.muster.controller.placement;
 
+import io.muster.metadata.image.broker.CodeTags;
 import static io.muster.metadata.image.PartitionState.NONE;
 
 import io.muster.metadata.image.MetadataImage;
@@ -65,6 +66,7 @@ public final class Elections {
             case STATELESS_LAST_RESORT -> best(state, stateless, except, lastResort);
             case STATELESS_NEW_HOST -> state.resource().isDurable() ? NONE : newHost(state, except);
             case ADOPTER -> state.resource().isDurable() || !mayAdopt.getAsBoolean() ? NONE : newHost(state, except);
+            case ENTERED -> entered(state, except);
             case STALE -> best(state, all & ~state.addingMask(), except, lead);
             case STALE_LAST_RESORT -> best(state, all & ~state.addingMask(), except, lastResort);
             case PARTIAL -> best(state, state.addingMask(), except, lead);
@@ -181,7 +183,8 @@ public final class Elections {
             return next;
         }
         next = lessTried(state, next, best(Election.Candidates.STATELESS, state, failed));
-        return lessTried(state, next, best(Election.Candidates.ADOPTER, state, failed));
+        next = lessTried(state, next, best(Election.Candidates.ADOPTER, state, failed));
+        return lessTried(state, next, best(Election.Candidates.ENTERED, state, failed));
     }
 
     private int lessTried(PartitionState state, int first, int second) {
@@ -295,6 +298,15 @@ public final class Elections {
 
     private int newHost(PartitionState state, int except) {
         return brokers.hasAnyRoom() ? newHost(state, except, b -> brokers.mayHost(b, state.resource())) : NONE;
+    }
+
+    private int entered(PartitionState state, int except) {
+        if (!CodeTags.isSingleton(state.resource())) {
+            return NONE;
+        }
+        IntPredicate isAvailable = b -> b >= 0 && brokers.isAvailableCandidate(b, state.resource());
+        int open = newHost(state, except, isAvailable.and(b -> brokers.mayHost(b, state.resource())));
+        return open != NONE ? open : newHost(state, except, isAvailable);
     }
 
     /** The best new host among the full brokers that can make room, selected by index; {@link PartitionState#NONE} if there is none. */

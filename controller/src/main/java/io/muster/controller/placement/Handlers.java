@@ -38,8 +38,11 @@ public final class Handlers {
     }
 
     public boolean handles(Broker broker, Resource resource) {
+        if (broker.isCandidate(resource)) {
+            return true;
+        }
         return isIdle(broker)
-                ? !excludesIdle && hasCode(broker, resource)
+                ? !excludesIdle && broker.hasCode(resource)
                 : hasWorkload(broker, resource) && !lacksList(broker, resource);
     }
 
@@ -53,11 +56,8 @@ public final class Handlers {
     }
 
     private static boolean hasWorkload(Broker broker, Resource resource) {
-        return hasCode(broker, resource) && !broker.workload().excludes(resource.name());
-    }
-
-    private static boolean hasCode(Broker broker, Resource resource) {
-        return !CodeTags.lacksAny(broker.configuredTags(), resource.requiredTags());
+        return broker.isCandidate(resource)
+                || (broker.hasCode(resource) && !broker.workload().excludes(resource.name()));
     }
 
     /** For a single question. */

@@ -1,5 +1,6 @@
 package io.muster.controller.rpc;
 
+import io.muster.controller.placement.Candidacies;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.operation.OperationProgress;
@@ -84,6 +85,7 @@ public final class View {
         if (!resource.isComplete()) {
             info.setPlannedPartitions(resource.planned());
         }
+        info.addAllCandidates(Candidacies.of(image, resource));
         if (image.checkpoints().anyIn(resource)) {
             info.setHasCheckpoints(true);
         }

@@ -1,5 +1,9 @@
 package io.muster.controller.session;
 
+import io.muster.controller.decide.resource.LeaveElections;
+import io.muster.controller.decide.resource.EnterElection;
+import io.muster.rpc.v1.EntryRefusal;
+import java.util.function.Consumer;
 import com.google.protobuf.MessageLite;
 import io.muster.controller.decide.Command;
 import io.muster.controller.decide.balance.ReportLoads;
@@ -47,6 +51,7 @@ final class ReportQueue {
     private final Supplier<Parking> parking;
     private final Submitter submitter;
     private final ReportBudget budget;
+    private final Consumer<EntryRefusal> refusals;
     private final Deque<Report> waiting = new ArrayDeque<>();
     private @Nullable Report underWay;
     /** Of those that wait or are under way. */
@@ -58,7 +63,15 @@ final class ReportQueue {
     /** @param bytes as they came */
     private record Report(Command<?> command, long bytes) {}
 
-    ReportQueue(int broker, long epoch, Supplier<Parking> parking, Submitter submitter, ReportBudget budget) {
+    /** @param refusals gets the entries that were refused */
+    ReportQueue(
+            int broker,
+            long epoch,
+            Supplier<Parking> parking,
+            Submitter submitter,
+            ReportBudget budget,
+            Consumer<EntryRefusal> refusals) {
+        this.refusals = refusals;
         this.broker = broker;
         this.epoch = epoch;
         this.parking = parking;
@@ -78,7 +91,11 @@ final class ReportQueue {
                 && add(candidates, ElectByPosition::new)
                 && ((ready.isEmpty() && unready.isEmpty())
                         || add(new ReportReady(broker, epoch, ready, unready), size(ready) + size(unready)))
+                // Before the releases, which a broker reports without waiting for the revoke of an election that it left.
+                && add(heartbeat.getLeftElectionsList(), left -> new LeaveElections(broker, epoch, left))
                 && add(heartbeat.getReleasedList(), released -> new ReportReleased(broker, epoch, released))
+                && heartbeat.getEnteredElectionsList().stream()
+                        .allMatch(entry -> add(new EnterElection(broker, epoch, entry), entry.getSerializedSize()))
                 && ((failed.isEmpty() && led.isEmpty())
                         || add(new ReportLeads(broker, epoch, failed, led, parking.get()), size(failed) + size(led)))
                 && add(heartbeat.getLoadsList(), loads -> new ReportLoads(broker, epoch, loads));
@@ -144,12 +161,22 @@ final class ReportQueue {
                             .setOffset(offset)
                             .build());
         }
+        if (command instanceof EnterElection enter) {
+            return submitter.submit(enter).thenAccept(refusal -> {
+                if (!refusal.isEmpty()) {
+                    refusals.accept(EntryRefusal.newBuilder()
+                            .setEntry(enter.entry())
+                            .setMessage(refusal)
+                            .build());
+                }
+            });
+        }
         return submitter.submit(command);
     }
 
     /** Stale changes are normal. */
-    private void logMalformed(List<ChangeReadySets.Refusal> refusals) {
-        refusals.stream()
+    private void logMalformed(List<ChangeReadySets.Refusal> rejected) {
+        rejected.stream()
                 .filter(refusal -> refusal.code() != ErrorCode.STALE_EPOCH)
                 .findFirst()
                 .ifPresent(refusal ->

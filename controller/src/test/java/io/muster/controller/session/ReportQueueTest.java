@@ -37,7 +37,7 @@ class ReportQueueTest {
     };
 
     private ReportQueue reports() {
-        return new ReportQueue(1, 7, () -> Parking.DEFAULTS, slow, budget);
+        return new ReportQueue(1, 7, () -> Parking.DEFAULTS, slow, budget, refusal -> {});
     }
 
     private static boolean tell(ReportQueue reports) {

@@ -1,5 +1,7 @@
 package io.muster.metadata.image;
 
+import io.muster.metadata.image.resource.Resource;
+import io.muster.log.v1.CandidacyRecord;
 import static io.muster.metadata.image.InvariantViolation.check;
 
 import io.muster.log.v1.Batch;
@@ -156,6 +158,19 @@ final class BrokerTableEditor {
         Broker broker = current(record.getBrokerId(), record.getBrokerEpoch());
         put(Broker.restored(
                 broker.toRecord().toBuilder().setWorkload(record.getWorkload()).build()));
+    }
+
+    void candidacy(CandidacyRecord record) {
+        put(current(record.getBrokerId(), record.getBrokerEpoch()).withEntry(record.getName(), record.getEntryId()));
+    }
+
+    /** Ends the entries for a resource that is removed, so that none applies to a later one of that name. */
+    void endEntries(Resource resource) {
+        for (Broker broker : List.copyOf(brokers.values())) {
+            if (broker.isCandidate(resource)) {
+                put(broker.withEntry(resource.name(), 0));
+            }
+        }
     }
 
     void inventory(BrokerInventoryRecord record) {

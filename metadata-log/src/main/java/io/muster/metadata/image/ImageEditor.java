@@ -179,6 +179,7 @@ final class ImageEditor {
             case BROKER_ENDPOINTS -> brokers.endpoints(record.getBrokerEndpoints());
             case BROKER_DATA -> brokers.data(record.getBrokerData());
             case BROKER_WORKLOAD -> brokers.workload(record.getBrokerWorkload());
+            case CANDIDACY -> brokers.candidacy(record.getCandidacy());
             case BROKER_INVENTORY -> brokers.inventory(record.getBrokerInventory());
             case UNCLEAN_ELECTION ->
                 record.getUncleanElection().getSlotsList().forEach(partitions::get); // they must exist
@@ -410,6 +411,7 @@ final class ImageEditor {
     private void resourceRemoved(ResourceRemovedRecord record) {
         Resource resource = known(record.getResourceId());
         forgetResource(resource);
+        brokers.endEntries(resource);
         removePartitions(resource, 0);
     }
 

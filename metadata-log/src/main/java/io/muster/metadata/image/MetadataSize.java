@@ -1,5 +1,6 @@
 package io.muster.metadata.image;
 
+import java.util.Set;
 import io.muster.log.v1.BrokerTraitsRecord;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.broker.HandledResources;
@@ -36,13 +37,17 @@ public final class MetadataSize {
         return ofRegistration(broker.host(), broker.configuredRack(), broker.configuredTags(), broker.endpoints())
                 + of(broker.version().getName())
                 + of(broker.orderedTraits())
-                + of(broker.workload());
+                + of(broker.workload())
+                + ofNames(broker.entries().keySet());
     }
 
     public static long of(HandledResources workload) {
-        return workload.names().stream()
-                .mapToLong(name -> LABEL_BYTES / 2 + of(name))
-                .sum();
+        return ofNames(workload.names());
+    }
+
+    /** Of handled resources, or of entries. */
+    public static long ofNames(Set<String> names) {
+        return names.stream().mapToLong(name -> LABEL_BYTES / 2 + of(name)).sum();
     }
 
     public static long of(BrokerTraitsRecord traits) {

@@ -21,12 +21,18 @@ enum DownStep {
             if (record.getResourcePolicy().getProofOfDeath() == ProofOfDeath.PROOF_OF_DEATH_ALWAYS) {
                 record.getResourcePolicyBuilder().clearProofOfDeath();
             }
+            if (record.hasCandidacy()) {
+                record.clear();
+            }
         }
 
         @Override
         void chunk(SnapshotChunk.Builder chunk) {
             if (chunk.getResource().getProofOfDeath() == ProofOfDeath.PROOF_OF_DEATH_ALWAYS) {
                 chunk.getResourceBuilder().clearProofOfDeath();
+            }
+            if (chunk.getBroker().getEntriesCount() > 0) {
+                chunk.getBrokerBuilder().clearEntries();
             }
         }
     };

@@ -62,4 +62,7 @@ public interface AgentOutputs {
      * AgentCore.ownershipChanged}. Called from any thread.
      */
     void ownershipChanged(OwnershipHandle ownership);
+
+    /** The application's entries in elections; always the same instance. */
+    ElectionEntries entries();
 }

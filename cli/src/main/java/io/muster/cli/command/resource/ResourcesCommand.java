@@ -1,5 +1,6 @@
 package io.muster.cli.command.resource;
 
+import java.util.stream.Collectors;
 import io.muster.cli.command.ChangeArguments;
 import io.muster.cli.command.ClusterCommand;
 import io.muster.cli.command.GroupCommand;
@@ -300,6 +301,9 @@ public final class ResourcesCommand extends GroupCommand {
                     .add("ApartFrom", r.getApartFrom())
                     .add("RequiredTags", Labels.show(new TreeMap<>(r.getRequiredTagsMap())))
                     .add("Properties", Labels.show(new TreeMap<>(r.getPropertiesMap())));
+            if (r.getCandidatesCount() > 0) {
+                facts.add("Candidates", r.getCandidatesList().stream().map(String::valueOf).collect(Collectors.joining(", ")));
+            }
             FailureArguments.show(r, facts);
             if (r.getFailures().getReplicated()) {
                 facts.add("BelowMinReady", r.getBelowMinReady());

@@ -137,7 +137,7 @@ public final class Grants {
     }
 
     /** Elects a leader for a leaderless partition. Returns false if there is no candidate. */
-    boolean grantLeaderless(PartitionState s, boolean unreadyToo) {
+    public boolean grantLeaderless(PartitionState s, boolean unreadyToo) {
         if (isParked(s)) {
             return false;
         }

@@ -1,5 +1,7 @@
 package io.muster.controller.decide.handover;
 
+import io.muster.controller.placement.Elections;
+import io.muster.controller.placement.Candidacies;
 import static io.muster.metadata.image.PartitionState.NONE;
 
 import io.muster.controller.decide.Decision;
@@ -22,7 +24,7 @@ import java.util.stream.IntStream;
 
 /**
  * Hands the leadership of one partition to another of its ready replicas, and makes that one the preferred, so that balance
- * does not take it back.
+ * does not take it back. An election has no standby, and goes to any of its candidates.
  *
  * @param request what is to move where
  */
@@ -49,11 +51,19 @@ public record MoveLeader(MovePartitionRequest request) implements AdminCommand<C
         if (anchor != null) {
             throw refusal.conflict("its leader follows " + anchor.name() + ", its co-located partition; move that one");
         }
-        if (!before.hasReplica(to.id())) {
-            throw refusal.conflict("it has no replica of it; its replicas are on the brokers " + before.replicaList());
-        }
         PartitionTransitions transitions = new PartitionTransitions(image, context.inOnePiece());
         int index = transitions.brokers().indexOf(to.id());
+        if (!before.hasReplica(to.id())) {
+            if (!Candidacies.isElection(image, before.resource()) || !Elections.isExclusive(before)) {
+                throw refusal.conflict(
+                        "it has no replica of it; its replicas are on the brokers " + before.replicaList());
+            }
+            if (!transitions.brokers().mayHost(index, before.resource())) {
+                throw refusal.conflict(transitions.brokers().objection(Question.RECEIVE, index, before.resource()));
+            }
+            String sentence = handOver(transitions, before, to.id(), what);
+            return OperatorDecision.of(sentence, transitions.records());
+        }
         if (!transitions.brokers().mayLead(index, before.resource())) {
             throw refusal.conflict(transitions.brokers().objection(Question.LEAD, index, before.resource()));
         }

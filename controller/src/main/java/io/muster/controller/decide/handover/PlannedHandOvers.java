@@ -114,7 +114,10 @@ public final class PlannedHandOvers {
 
     /** False if the state of the partition requires that {@code owner} gives it up. */
     public static boolean mayStayWith(MetadataImage image, PartitionState state, int owner) {
-        return image.mayBeLed(state) && state.isReady(owner) && !state.lacksReadyReplicas();
+        return image.mayBeLed(state)
+                && state.isReady(owner)
+                && !state.lacksReadyReplicas()
+                && image.broker(owner).orElseThrow().hasCode(state.resource());
     }
 
     private boolean takeRoom(PartitionState state, int target) {

@@ -49,6 +49,8 @@ public record Need(Purpose purpose, int source, int destination, Wait waitsFor) 
         FAILURES,
         GUARDED_ACTION,
         PINNED,
+        /** An election stays with its owner. */
+        ELECTION,
         ROLLOUT,
         BALANCE_PAUSE,
         /** This and the following are found only by {@link Reasons}. The allocator meets them when it tries to move. */

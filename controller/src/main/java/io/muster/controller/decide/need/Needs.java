@@ -1,5 +1,6 @@
 package io.muster.controller.decide.need;
 
+import io.muster.controller.placement.Candidacies;
 import static io.muster.metadata.image.PartitionState.NONE;
 
 import io.muster.controller.decide.DecisionContext;
@@ -253,6 +254,9 @@ public final class Needs {
     }
 
     private Wait leaderWait(PartitionState state, int next, boolean isOptional) {
+        if (isOptional && immovable().get(state.slot()) == Wait.ELECTION) {
+            return Wait.ELECTION;
+        }
         RecentFailures failures = brokers.recentFailures();
         boolean hasFailed = failures.leadFailures(state).brokers().contains(next)
                 || (isOptional && ownWait(state) == Wait.FAILURES);
@@ -299,6 +303,7 @@ public final class Needs {
             failures.retries().keySet().forEach(slot -> found.put(slot, Wait.FAILURES));
             image.suspects().forEach(suspect -> found.put(suspect.slot(), Wait.FAILURES));
             failures.leads().keySet().forEach(slot -> found.put(slot, Wait.FAILURES));
+            Candidacies.slots(image).forEach(slot -> found.put(slot, Wait.ELECTION));
             immovable = found;
         }
         return immovable;

@@ -30,6 +30,9 @@ public final class Reasons {
     public static final String AVOIDED =
             "is avoided for some minutes, or until it restarts, because work has failed on it";
     /** The most brokers whose objections are listed. */
+    public static final String STAYS_WITH_OWNER =
+            "an election stays with its owner until that leaves it, stops or fails, or an operator moves it";
+
     private static final int NAMED = 5;
 
     /** @param clause for operators */
@@ -149,6 +152,7 @@ public final class Reasons {
             case FAILURES -> failures();
             case GUARDED_ACTION -> "it moves when no guarded action runs";
             case PINNED -> "an operator has pinned it; 'muster partitions unpin " + state.name() + "' unpins it";
+            case ELECTION -> STAYS_WITH_OWNER;
             case ROLLOUT ->
                 brokers.versions().rollout().clause() + ", so the leadership does not return to another version";
             case BALANCE_PAUSE -> "balance is paused by an operator; 'muster balance resume' resumes it";

@@ -1,5 +1,6 @@
 package io.muster.controller.decide.operation;
 
+import io.muster.controller.placement.Candidacies;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.Dormancy;
@@ -70,6 +71,20 @@ final class RoomElsewhere {
                 ? Optional.empty()
                 : Optional.of(Sentences.count(needed, "replica")
                         + " must move, and the replica limits of the other brokers leave room for " + room);
+    }
+
+    /** An election that one of {@code leaving} owns, and that no other broker could take, a clause; empty if there is none. */
+    static Optional<String> withoutCandidate(MetadataImage image, BrokerIndex brokers, List<Broker> leaving) {
+        List<Integer> ids = leaving.stream().map(Broker::id).toList();
+        return Candidacies.slots(image)
+                .sorted()
+                .mapToObj(image::partitionAt)
+                .filter(state -> ids.contains(state.leader()))
+                .filter(state -> IntStream.range(0, brokers.size())
+                        .noneMatch(b -> !ids.contains(brokers.id(b)) && brokers.mayHost(b, state.resource())))
+                .findFirst()
+                .map(state -> "broker " + state.leader() + " owns the election "
+                        + state.resource().name() + ", and no other candidate can take it");
     }
 
     /** The brokers that hold the partition and stay, or could receive a replica of it. */

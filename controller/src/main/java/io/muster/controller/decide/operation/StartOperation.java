@@ -166,7 +166,7 @@ public record StartOperation(StartOperationRequest request, Voters voters) imple
                             "it would last " + request.getDurationMs() + " ms; choose more than 0 and at most 30 days");
                 }
             }
-            case DRAIN_LEADERS -> {}
+            case DRAIN_LEADERS -> checkCandidates(image, brokers, context.brokers(image));
             case OPERATION_KIND_UNSPECIFIED, UNRECOGNIZED ->
                 throw REFUSAL.invalid("its kind is not known to this version");
         }
@@ -216,10 +216,20 @@ public record StartOperation(StartOperationRequest request, Voters voters) imple
         if (request.getAsFarAsPossible()) {
             return;
         }
+        checkCandidates(image, brokers, index);
         Optional<String> problem = RoomElsewhere.problem(image, index, brokers);
         if (problem.isPresent()) {
             throw REFUSAL.conflict(
                     problem.get() + "; add brokers, or allow a partial move with '--as-far-as-possible'");
+        }
+    }
+
+    private void checkCandidates(MetadataImage image, List<Broker> brokers, BrokerIndex index) {
+        Optional<String> problem = RoomElsewhere.withoutCandidate(image, index, brokers);
+        if (problem.isPresent() && !request.getAsFarAsPossible()) {
+            throw REFUSAL.conflict(problem.get()
+                    + "; let another member enter it, stop the broker instead, or allow a partial move with"
+                    + " '--as-far-as-possible'");
         }
     }
 

@@ -1,5 +1,6 @@
 package io.muster.controller.decide.operation;
 
+import io.muster.controller.placement.Candidacies;
 import io.muster.client.status.BrokerHealth;
 import io.muster.client.status.RolloutGates;
 import io.muster.controller.decide.DecisionContext;
@@ -164,9 +165,17 @@ public final class StopCheck {
                 && !state.resource().isPaused()
                 && unconfirmed.stream().noneMatch(evidence::isResponding)
                 && !reserveAnotherLeader(state)
+                && !hasAnotherCandidate(state)
                 && !mayBecomeDormant(state)) {
             object(name + " would have no leader: no other broker may lead it" + whyNoOtherLeader(state));
         }
+    }
+
+    private boolean hasAnotherCandidate(PartitionState state) {
+        return Candidacies.of(image, state.resource()).stream()
+                .anyMatch(id -> !stopping.contains(id)
+                        && evidence.isResponding(id)
+                        && brokers.isAvailableCandidate(brokers.indexOf(id), state.resource()));
     }
 
     private boolean mayBecomeDormant(PartitionState state) {

@@ -42,6 +42,11 @@ public record CreateResource(CreateResourceRequest request) implements AdminComm
 
     @Override
     public Decision<CreateResourceReply> decide(MetadataImage image, DecisionContext context) {
+        return decide(image, context, context.brokers(image));
+    }
+
+    /** @param brokers as the rest of the decision leaves them */
+    Decision<CreateResourceReply> decide(MetadataImage image, DecisionContext context, BrokerIndex brokers) {
         KnownResources.checkName(request.getName());
         Refusal refusal = new Refusal("Resource " + request.getName() + " cannot be created");
         ResourceChecks.checkTags(request.getName(), request.getRequiredTagsMap());
@@ -71,7 +76,6 @@ public record CreateResource(CreateResourceRequest request) implements AdminComm
                 .or(() -> ClusterRoom.problem(resource, resource.planned(), replicas, image))
                 .ifPresent(refusal::throwConflict);
         context.quota().check(image, MetadataSize.of(resource), refusal::message);
-        BrokerIndex brokers = context.brokers(image);
         ResourceSizeRecord plan = NewPartitions.plan(image, resource, 0, brokers)
                 .orElseThrow(() -> new MusterException(
                         ErrorCode.FAILED_PRECONDITION,

@@ -55,12 +55,9 @@ public final class ResourceChecks {
 
     /** Why the log cannot store this choice yet; empty if it can. */
     static Optional<String> levelProblem(MetadataImage image, ProofOfDeath proof) {
-        Feature feature = Feature.TRUSTED_PROOF_OF_DEATH;
-        return proof != ProofOfDeath.PROOF_OF_DEATH_ALWAYS || feature.isIn(image.formatLevel())
-                ? Optional.empty()
-                : Optional.of("proof of death 'always' needs format level " + feature.level()
-                        + ", and the cluster is at level " + image.formatLevel()
-                        + "; upgrade all nodes, and run 'muster features finalize'");
+        return proof == ProofOfDeath.PROOF_OF_DEATH_ALWAYS
+                ? Feature.TRUSTED_PROOF_OF_DEATH.problemAt(image.formatLevel(), "proof of death 'always'")
+                : Optional.empty();
     }
 
     static void checkTags(String name, Map<String, String> tags) {

@@ -322,7 +322,7 @@ public final class Findings {
             add(
                     HEALTHY,
                     named("Resource", resources) + (resources.size() == 1 ? " is" : " are")
-                            + " dormant: no running broker has the code. If a release has removed it for good, run"
+                            + " dormant: no running broker has the code or has entered the election. If it is no longer used, run"
                             + " 'muster resources delete " + resources.get(0) + "'.",
                     "muster resources describe " + resources.get(0),
                     "");

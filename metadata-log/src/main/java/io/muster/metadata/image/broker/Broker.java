@@ -1,5 +1,6 @@
 package io.muster.metadata.image.broker;
 
+import io.muster.metadata.image.resource.Resource;
 import io.muster.log.v1.BrokerRecord;
 import io.muster.log.v1.BrokerState;
 import io.muster.log.v1.BrokerStateRecord;
@@ -27,6 +28,7 @@ import java.util.Map;
  * @param replicaLimit how many replicas its memory is enough for; 0 if it did not say
  * @param version the version of its application; the default instance if none is recorded
  * @param workload the work that its process can run
+ * @param entries the ids of this process's entries, by the name of the election
  * @param minFormatLevel lowest log level it reads
  * @param maxFormatLevel highest log level it reads
  * @param endpoints addresses of the application, passed to routers unchanged
@@ -54,6 +56,7 @@ public record Broker(
         int replicaLimit,
         BrokerVersion version,
         HandledResources workload,
+        Map<String, Long> entries,
         int minFormatLevel,
         int maxFormatLevel,
         Map<String, String> endpoints,
@@ -67,6 +70,7 @@ public record Broker(
         Inventory inventory) {
     public Broker {
         configuredTags = Map.copyOf(configuredTags);
+        entries = Map.copyOf(entries);
         endpoints = Map.copyOf(endpoints);
     }
 
@@ -83,9 +87,25 @@ public record Broker(
                 : configuredTags;
     }
 
-    /** True if it has all of {@code wanted}, with the same values. */
+    /** True if it has all of {@code wanted}, with the same values. An entry counts as the code tag of its election. */
     public boolean carries(Map<String, String> wanted) {
-        return tags().entrySet().containsAll(wanted.entrySet());
+        return tags().entrySet().containsAll(CodeTags.without(entries.keySet(), wanted).entrySet());
+    }
+
+    /** True if it has entered the election of this resource. */
+    public boolean isCandidate(Resource resource) {
+        return !entries.isEmpty() && entries.containsKey(resource.name());
+    }
+
+    /** True unless the resource requires {@link CodeTags} that this process lacks. */
+    public boolean hasCode(Resource resource) {
+        return isCandidate(resource) || !CodeTags.lacksAny(configuredTags, resource.requiredTags());
+    }
+
+    /** @param entryId 0 to leave the election */
+    public Broker withEntry(String name, long entryId) {
+        BrokerRecord.Builder record = toRecord().toBuilder();
+        return restored((entryId == 0 ? record.removeEntries(name) : record.putEntries(name, entryId)).build());
     }
 
     /** Its relative capacity in hundredths of a share. */
@@ -161,6 +181,7 @@ public record Broker(
                 r.getReplicaLimit(),
                 r.getVersion(),
                 r.hasWorkload() ? HandledResources.of(r.getWorkload()) : HandledResources.UNKNOWN,
+                r.getEntriesMap(),
                 r.getMinFormatLevel(),
                 r.getMaxFormatLevel(),
                 r.getEndpointsMap(),
@@ -191,6 +212,7 @@ public record Broker(
                 .setMinFormatLevel(minFormatLevel)
                 .setMaxFormatLevel(maxFormatLevel)
                 .putAllEndpoints(new java.util.TreeMap<>(endpoints))
+                .putAllEntries(new java.util.TreeMap<>(entries))
                 .setBrokerEpoch(epoch)
                 .setState(state)
                 .setStateSinceMs(stateSinceMs)
@@ -260,6 +282,7 @@ public record Broker(
                 replicaLimit,
                 version,
                 workload,
+                entries,
                 minFormatLevel,
                 maxFormatLevel,
                 endpoints,

@@ -17,6 +17,9 @@ public final class BrokerLimits {
     /** Most {@linkplain #namesBytes bytes of names}: enough for 1,000 singletons with the longest names. */
     public static final int NAMES_BYTES_MAX = 512 << 10;
 
+    /** Most elections that one process takes part in at a time. */
+    public static final int ENTRIES_MAX = 256;
+
     /** Most characters of the version of an application. */
     public static final int VERSION_CHARS_MAX = 249;
 

@@ -1,5 +1,6 @@
 package io.muster.metadata.image.broker;
 
+import java.util.Set;
 import io.muster.metadata.image.resource.Resource;
 import java.util.HashMap;
 import java.util.Map;
@@ -20,6 +21,16 @@ public final class CodeTags {
 
     static boolean is(String tag) {
         return tag.startsWith(PREFIX);
+    }
+
+    /** {@code tags} without those of these resources. */
+    static Map<String, String> without(Set<String> resources, Map<String, String> tags) {
+        if (resources.isEmpty() || tags.isEmpty()) {
+            return tags;
+        }
+        Map<String, String> rest = new HashMap<>(tags);
+        rest.keySet().removeIf(tag -> is(tag) && resources.contains(tag.substring(PREFIX.length())));
+        return rest;
     }
 
     /** The ordinary tags among these. */

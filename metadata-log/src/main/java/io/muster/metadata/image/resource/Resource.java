@@ -32,6 +32,9 @@ public record Resource(
     /** The reserved property that makes a resource {@linkplain #isOptional optional}. */
     public static final String OPTIONAL_PROPERTY = "muster.optional";
 
+    /** The reserved property of a singleton that the first entry in an election has created. */
+    public static final String ELECTION_PROPERTY = "muster.election";
+
     /** True for a stateless singleton that need not be served while no running broker can run it. */
     public boolean isOptional() {
         return partitions == 1

@@ -1,5 +1,6 @@
 package io.muster.testkit.sim.node;
 
+import io.muster.agent.core.port.ElectionEntries;
 import io.muster.agent.Ownership;
 import io.muster.agent.Partition;
 import io.muster.agent.core.AgentCore;
@@ -82,6 +83,7 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
     private final Map<Long, Long> callsBeganNs = new HashMap<>();
     private final Map<CallbackKind, Long> longestCallsNs = new EnumMap<>(CallbackKind.class);
     private final Set<Long> servedResources = new HashSet<>();
+    private final ElectionEntries entries = new ElectionEntries();
     private final Alarm tick;
     private final BrokerWork work;
     private final CallFaults faults;
@@ -498,6 +500,11 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
     @Override
     public void cancel(Callback callback) {
         Objects.requireNonNull(callback.preparation()).runCancelActions();
+    }
+
+    @Override
+    public ElectionEntries entries() {
+        return entries;
     }
 
     @Override

@@ -1,0 +1,98 @@
+package io.muster.controller.decide.resource;
+
+import io.muster.controller.decide.Command;
+import io.muster.controller.decide.Decision;
+import io.muster.controller.decide.DecisionContext;
+import io.muster.controller.decide.KnownBrokers;
+import io.muster.controller.decide.KnownResources;
+import io.muster.controller.decide.Refusal;
+import io.muster.controller.placement.BrokerIndex;
+import io.muster.controller.placement.BrokerUse;
+import io.muster.error.MusterException;
+import io.muster.log.v1.CauseKind;
+import io.muster.log.v1.Record;
+import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.MetadataSize;
+import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.image.broker.BrokerLimits;
+import io.muster.metadata.image.broker.CodeTags;
+import io.muster.metadata.image.resource.Resource;
+import io.muster.metadata.record.Feature;
+import io.muster.rpc.v1.CreateResourceRequest;
+import io.muster.rpc.v1.EntryRef;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Records a broker's entry in an election, and grants the partition if it is free. The first entry creates the resource in the same batch.
+ * The broker repeats an entry until its image shows it, so a repeat or a late one changes nothing. The reply is the refusal, or empty.
+ *
+ * @param id the broker
+ * @param epoch its epoch
+ */
+public record EnterElection(int id, long epoch, EntryRef entry) implements Command<String> {
+    /** An entry creates no resource in a cluster with so many singletons. They outlast their candidates, so a name for each key ends here. */
+    public static final int NAMES_MAX = 2_000;
+
+    @Override
+    public Decision<String> decide(MetadataImage image, DecisionContext context) {
+        Broker broker = KnownBrokers.current(image, id, epoch);
+        if (!broker.isUnfenced() || broker.entries().getOrDefault(entry.getName(), 0L) >= entry.getId()) {
+            return Decision.nothing("");
+        }
+        try {
+            return enter(image, context, broker);
+        } catch (MusterException refusal) {
+            return Decision.nothing(String.valueOf(refusal.getMessage()));
+        }
+    }
+
+    private Decision<String> enter(MetadataImage image, DecisionContext context, Broker broker) {
+        String name = entry.getName();
+        KnownResources.checkName(name);
+        Refusal refusal = new Refusal("Broker " + id + " cannot enter the election " + name);
+        Feature.CANDIDACY.problemAt(image.formatLevel(), "that").ifPresent(refusal::throwConflict);
+        if (!broker.entries().containsKey(name) && broker.entries().size() >= BrokerLimits.ENTRIES_MAX) {
+            throw refusal.conflict("it has entered " + BrokerLimits.ENTRIES_MAX + " elections, the limit");
+        }
+        context.quota().check(image, MetadataSize.ofNames(Set.of(name)), refusal::message);
+        Resource resource = image.resource(name).orElse(null);
+        if (resource != null && (!CodeTags.isSingleton(resource) || resource.isDurable())) {
+            throw refusal.conflict("a resource of that name exists, and is no singleton; choose another name");
+        }
+        EntryChanges changes = new EntryChanges(image, context, broker);
+        changes.put(name, entry.getId());
+        String sentence = "Broker " + id + " entered the election " + name;
+        if (resource != null) {
+            return changes.decision(sentence, "");
+        }
+        List<Record> records = new ArrayList<>(changes.records());
+        records.addAll(create(image, context, changes.brokers(), refusal));
+        return new Decision<>(
+                Decision.cause(CauseKind.RESOURCE_CHANGE, Decision.actor(id), sentence + ", which is new"),
+                records,
+                offset -> "");
+    }
+
+    private List<Record> create(MetadataImage image, DecisionContext context, BrokerIndex brokers, Refusal refusal) {
+        if (image.resourceIndex().optional().size() >= NAMES_MAX) {
+            throw refusal.conflict("the cluster has " + NAMES_MAX
+                    + " elections and singletons, the limit; delete dormant ones with 'muster resources delete', and use"
+                    + " the partitions of a resource instead of a name for each key");
+        }
+        if (brokers.isFull(brokers.indexOf(id))) {
+            throw refusal.conflict("it has reached its replica limit; give it more heap or a higher broker.replicas.max");
+        }
+        brokers.setUse(id, BrokerUse.OPEN); // the only candidate leads as a last resort
+        CreateResourceRequest request = CreateResourceRequest.newBuilder()
+                .setName(entry.getName())
+                .setPartitions(1)
+                .setReplicas(1)
+                .putAllRequiredTags(CodeTags.of(entry.getName()))
+                .putProperties(Resource.OPTIONAL_PROPERTY, "true")
+                .putProperties(Resource.ELECTION_PROPERTY, "true")
+                .build();
+        return new CreateResource(request).decide(image, context, brokers).records();
+    }
+}
