@@ -2,6 +2,7 @@ package io.muster.it;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 import io.muster.Muster;
@@ -9,9 +10,13 @@ import io.muster.agent.Ownership;
 import io.muster.agent.Workload;
 import io.muster.client.Answers;
 import io.muster.client.Credentials;
+import io.muster.client.MusterAdmin;
 import io.muster.client.ResourceSpec;
+import io.muster.error.ErrorCode;
+import io.muster.error.MusterException;
 import io.muster.it.compat.Cli;
 import io.muster.it.compat.Nodes;
+import io.muster.it.jvm.JvmNode;
 import io.muster.rpc.v1.CheckpointInfo;
 import io.muster.rpc.v1.ListCheckpointsRequest;
 import io.muster.testkit.cluster.TestCluster;
@@ -21,8 +26,10 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -89,6 +96,15 @@ class CheckpointClusterTest {
             Ownership first = owners.of(0);
             assertThat(first.nodeId()).isGreaterThan(1);
             save(first, "cursor-41");
+            for (JvmNode node : cluster.nodes()) {
+                try (MusterAdmin admin = node.admin()) {
+                    assertThat(read(admin, "orders", 0)).contains("cursor-41");
+                    assertThat(read(admin, "absent", 0)).isEmpty();
+                    assertThatExceptionOfType(MusterException.class)
+                            .isThrownBy(() -> read(admin, "orders", 1))
+                            .withMessageContaining("has partitions 0 to 0");
+                }
+            }
 
             cluster.node(first.nodeId()).stop();
             assertThat(owners.readAfter(first)).isEqualTo("cursor-41+");
@@ -118,6 +134,36 @@ class CheckpointClusterTest {
             assertThat(run(cluster, anna, "health").out()).doesNotContain("restore");
             run(cluster, anna, "resources resume orders");
             assertThat(owners.readAfter(second)).isEqualTo("7");
+        }
+    }
+
+    private static Optional<String> read(MusterAdmin admin, String resource, int partition) {
+        return Answers.await(admin.readCheckpoint(resource, partition)).map(value -> new String(value, UTF_8));
+    }
+
+    @Test
+    @Tag("clusters")
+    void aMemberReadsTheCheckpointOfOnePartition() {
+        try (Muster muster = Muster.dev(owners)) {
+            MusterAdmin admin = muster.admin();
+            assertThat(read(admin, "orders", 0)).isEmpty();
+            assertThat(read(admin, "orders", 7)).isEmpty();
+            Answers.await(admin.ensureResource("orders", ResourceSpec.of(5, 1)));
+            save(owners.of(1), "one");
+            save(owners.of(3), "");
+
+            assertThat(IntStream.range(0, 5).mapToObj(p -> read(admin, "orders", p).orElse("none")))
+                    .containsExactly("none", "one", "none", "", "none");
+            for (int outside : new int[] {5, -1, Integer.MIN_VALUE, Integer.MAX_VALUE}) {
+                assertThatExceptionOfType(MusterException.class)
+                        .isThrownBy(() -> read(admin, "orders", outside))
+                        .withMessage("There is no partition orders/" + outside + "; orders has partitions 0 to 4.");
+            }
+            for (String name : List.of("", "no name")) {
+                assertThatExceptionOfType(MusterException.class)
+                        .isThrownBy(() -> read(admin, name, 1))
+                        .matches(e -> e.code() == ErrorCode.INVALID_ARGUMENT);
+            }
         }
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.muster.agent.Workload;
+import io.muster.client.MusterAdmin;
 import io.muster.config.ports.ClusterLayout;
 import io.muster.error.MusterException;
 import io.muster.exit.NodeExit;
@@ -116,6 +117,11 @@ public final class JvmNode {
     /** The reason of a failure that the test has not awaited. */
     public Optional<String> unexpectedFailure() {
         return Optional.ofNullable(failure).map(exit -> "node " + id() + ": " + exit.reason());
+    }
+
+    /** A new client with this node's credentials, like the one of {@code Muster.admin()}. */
+    public MusterAdmin admin() {
+        return Objects.requireNonNull(running).admin();
     }
 
     /** False for the epoch of an earlier run. */

@@ -83,6 +83,7 @@ import io.muster.rpc.v1.StatusServiceGrpc;
 import io.muster.rpc.v1.TransferControllerRequest;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -282,7 +283,20 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
     // ---- checkpoints
 
     /**
+     * The checkpoint of a partition; empty if it has none, or the resource does not exist. Any member or client may read it. The read is strict:
+     * it includes every save that was acknowledged before the call, so it fails while there is no quorum.
+     *
+     * <p>Fails with NOT_FOUND if the resource exists and has no such partition.
+     *
+     * @since 0.6.0
+     */
+    public CompletionStage<Optional<byte[]>> readCheckpoint(String resource, int partition) {
+        return calls.run(() -> new ReadCheckpointCall(resource, partition, calls.call()).read());
+    }
+
+    /**
      * The checkpoints of one resource or of all. A long list is read in pages; it has the offset of the first one, and later ones may be newer.
+     * Unless the request is strict, a deposed controller may answer with stale values.
      *
      * @since 0.4.0
      */

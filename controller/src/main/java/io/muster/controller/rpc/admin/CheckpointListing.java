@@ -20,6 +20,7 @@ final class CheckpointListing {
         Iterable<Resource> resources = request.getResource().isEmpty()
                 ? image.resources()
                 : List.of(KnownResources.resource(image, request.getResource()));
+        int pageSize = request.getPageSize() > 0 ? request.getPageSize() : Integer.MAX_VALUE;
         long bytes = 0;
         for (Resource resource : resources) {
             int order = resource.name().compareTo(request.getAfter().getResource());
@@ -31,7 +32,7 @@ final class CheckpointListing {
                     .filter(p -> order > 0 || p > request.getAfter().getPartition())
                     .iterator();
             while (partitions.hasNext()) {
-                if (bytes >= RpcLimits.RESOURCE_PAGE_BYTES) {
+                if (bytes >= RpcLimits.RESOURCE_PAGE_BYTES || page.getCheckpointsCount() == pageSize) {
                     return page.setHasMore(true).build();
                 }
                 CheckpointInfo info = info(image, resource, partitions.nextInt(), request.getWithValues());
