@@ -154,6 +154,11 @@ class CheckpointClusterTest {
 
             assertThat(IntStream.range(0, 5).mapToObj(p -> read(admin, "orders", p).orElse("none")))
                     .containsExactly("none", "one", "none", "", "none");
+            ListCheckpointsRequest inPages =
+                    ListCheckpointsRequest.newBuilder().setPageSize(1).build();
+            assertThat(Answers.await(admin.listCheckpoints(inPages)).getCheckpointsList())
+                    .map(CheckpointInfo::getPartition)
+                    .containsExactly(1, 3);
             for (int outside : new int[] {5, -1, Integer.MIN_VALUE, Integer.MAX_VALUE}) {
                 assertThatExceptionOfType(MusterException.class)
                         .isThrownBy(() -> read(admin, "orders", outside))

@@ -24,6 +24,7 @@ import io.muster.rpc.v1.DescribeQuorumRequest;
 import io.muster.rpc.v1.DescribeResourceRequest;
 import io.muster.rpc.v1.ListBrokersReply;
 import io.muster.rpc.v1.ListBrokersRequest;
+import io.muster.rpc.v1.ListCheckpointsRequest;
 import io.muster.rpc.v1.ListPartitionsReply;
 import io.muster.rpc.v1.ListPartitionsRequest;
 import io.muster.rpc.v1.ListSettingsRequest;
@@ -215,6 +216,26 @@ class AdminServiceTest {
                                 ListBrokersRequest.newBuilder().setStrict(true).build()));
 
         assertThat(refused.getStatus().getCode()).isEqualTo(Status.Code.DEADLINE_EXCEEDED);
+    }
+
+    @Test
+    void aDeposedControllerDoesNotTellAStrictReadOfCheckpointsThatTheResourceIsAbsent() {
+        lead();
+        voter.on(() -> {
+            voter.rig.quorum.hold(1);
+            return true;
+        });
+        voter.on(() -> voter.rig.nowNs += 1_000_000);
+        ListCheckpointsRequest strict = ListCheckpointsRequest.newBuilder()
+                .setResource("none")
+                .setStrict(true)
+                .build();
+
+        StatusRuntimeException silent = catchThrowableOfType(
+                StatusRuntimeException.class,
+                () -> admin.withDeadlineAfter(300, TimeUnit.MILLISECONDS).listCheckpoints(strict));
+
+        assertThat(silent.getStatus().getCode()).isEqualTo(Status.Code.DEADLINE_EXCEEDED);
     }
 
     /** Its successor may have done what it refuses: a deletion that is asked for again finds nothing to delete. */
