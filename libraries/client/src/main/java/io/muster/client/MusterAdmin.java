@@ -531,9 +531,13 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
         return calls.read(stub -> stub.cancelVoterChange(request));
     }
 
-    /** Transfers leadership of the quorum, and with it the role of the controller, to another voter. */
+    /**
+     * Transfers leadership of the quorum, and with it the role of the controller, to the given voter or else to the most up-to-date one. The
+     * reply names the new leader. A transfer to the current leader changes nothing. Fails with NOT_FOUND if the target is not a voter, and with
+     * FAILED_PRECONDITION if it is down or behind, or the controller's version does not support targets.
+     */
     public CompletionStage<ChangeReply> transferController(TransferControllerRequest request) {
-        return calls.read(stub -> stub.transferController(request));
+        return calls.read(stub -> TransferCall.send(stub, request));
     }
 
     /**

@@ -21,6 +21,7 @@ import java.io.PrintWriter;
 import java.util.Locale;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -207,11 +208,17 @@ public final class QuorumCommand extends GroupCommand {
             name = "transfer",
             description = "Transfer the quorum leadership, and with it the controller role, to another voter.")
     static final class Transfer extends ChangeCommand {
+        @Parameters(
+                paramLabel = "NODE",
+                arity = "0..1",
+                description = "The node id of the new leader. Default: the most up-to-date voter.")
+        private @Nullable Integer node;
+
         @Override
         protected CompletionStage<ChangeReply> ask(MusterAdmin admin) {
-            return admin.transferController(TransferControllerRequest.newBuilder()
-                    .setOptions(change.toOptions())
-                    .build());
+            TransferControllerRequest.Builder request =
+                    TransferControllerRequest.newBuilder().setOptions(change.toOptions());
+            return admin.transferController((node == null ? request : request.setTo(node)).build());
         }
     }
 }

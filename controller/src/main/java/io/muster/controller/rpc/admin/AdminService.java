@@ -117,6 +117,7 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
     private final ClusterQueries cluster;
     private final JobHandler jobs;
     private final VoterChangeHandler voters;
+    private final ControllerTransfer transfer;
     private final LeaseReach leaseReach;
     private final Predicate<String> isSharedSerial;
 
@@ -147,6 +148,7 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
         this.history = new HistoryQueries(controller, reads, replies, summary);
         this.cluster = new ClusterQueries(controller, reads, others, nanoClock);
         this.jobs = new JobHandler(controller, reads, changes);
+        this.transfer = new ControllerTransfer(controller, reads, replies);
         this.leaseReach = new LeaseReach(controller, others);
         this.voters = new VoterChangeHandler(controller, others, leaseReach, changes, replies);
     }
@@ -325,7 +327,7 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
 
     @Override
     public void transferController(TransferControllerRequest request, StreamObserver<ChangeReply> reply) {
-        reads.blockingChange(reply, image -> voters.transfer(request, reply));
+        reads.blockingChange(reply, image -> transfer.transfer(request, reply));
     }
 
     @Override

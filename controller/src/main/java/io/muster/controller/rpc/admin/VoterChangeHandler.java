@@ -20,7 +20,6 @@ import io.muster.rpc.v1.CancelVoterChangeRequest;
 import io.muster.rpc.v1.ChangeReply;
 import io.muster.rpc.v1.ChangeVotersRequest;
 import io.muster.rpc.v1.DescribeNodeReply;
-import io.muster.rpc.v1.TransferControllerRequest;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -30,7 +29,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Drives a {@link Reconfiguration} against the log, and transfers leadership. Thread-safe. */
+/** Drives a {@link Reconfiguration} against the log. Thread-safe. */
 final class VoterChangeHandler {
     private final ControllerRuntime controller;
     private final OtherNodes others;
@@ -205,24 +204,6 @@ final class VoterChangeHandler {
                 replies.answer(reply, OperatorDecision.unwritten("The voter change was cancelled"));
             } else {
                 replies.refuse(reply, error);
-            }
-        });
-    }
-
-    void transfer(TransferControllerRequest request, StreamObserver<ChangeReply> reply) {
-        if (request.getOptions().getDryRun()) {
-            replies.answer(reply, OperatorDecision.unwritten("Another voter would lead the quorum"));
-            return;
-        }
-        var unused = controller.log().resign().whenComplete((done, error) -> {
-            if (error == null && done) {
-                replies.answer(reply, OperatorDecision.unwritten("Another voter leads the quorum now"));
-            } else {
-                replies.refuse(
-                        reply,
-                        new MusterException(
-                                ErrorCode.FAILED_PRECONDITION,
-                                "No other voter has taken over: none is both caught up and responding."));
             }
         });
     }
