@@ -318,10 +318,15 @@ class AgentSessionTest {
         assertThat(rig.core.addressProblem())
                 .contains("broker 1")
                 .contains("host1:7001")
-                .contains("refused");
+                .contains("refused", "Correct its advertised.listener");
         rig.pass(500);
         rig.renew(rig.renewal(rig.heartbeat().getSequence()).setAddress(AddressState.ADDRESS_VERIFIED));
         assertThat(rig.core.addressProblem()).isEmpty();
+        rig.pass(500);
+        rig.renew(rig.renewal(rig.heartbeat().getSequence()).setAddress(AddressState.ADDRESS_OF_ANOTHER));
+        assertThat(rig.core.addressProblem())
+                .contains("has answered there earlier")
+                .doesNotContain("advertised.listener");
     }
 
     @Test

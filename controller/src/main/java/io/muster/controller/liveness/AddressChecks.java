@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Verifies that each broker with a session answers at the address that it advertises: at once when the session opens, soon
  * again until that succeeds, slowly ever after. Without that a refused connection proves nothing, so the death of such a broker
- * costs the session timeout: its operator is told. Checks are started by the liveness thread; answers come on any.
+ * costs the session timeout: its operator is told. A failed check is repeated only after a heartbeat, so the address of a silent broker is
+ * never blamed. Checks are started by the liveness thread; answers come on any.
  */
 final class AddressChecks {
     private static final SafeLogger LOG = SafeLogger.of(AddressChecks.class);
@@ -46,7 +47,19 @@ final class AddressChecks {
         track.address.nextCheckNs = firstCheckNs(nowNs);
         track.address.sinceNs = nowNs;
         track.address.failures = 0;
+        track.address.awaitsHeartbeat = false;
         tracks.nextCheckNs = BrokerTracks.earlier(tracks.nextCheckNs, nowNs);
+    }
+
+    /** A heartbeat arrived; called with the track locked. */
+    void heard(BrokerTracks tracks, BrokerTrack track) {
+        ListenerAddress address = track.address;
+        address.heard();
+        if (address.awaitsHeartbeat) {
+            address.awaitsHeartbeat = false;
+            tracks.nextCheckNs = BrokerTracks.earlier(tracks.nextCheckNs, address.nextCheckNs);
+            wake.run();
+        }
     }
 
     /** At once, unless many sessions open together, as after a change of controller: their leases need the time more. */
@@ -65,7 +78,7 @@ final class AddressChecks {
         for (BrokerTrack track : tracks.byId.values()) {
             ListenerAddress address = track.address;
             synchronized (track) {
-                if (track.sink == null || address.checking) {
+                if (track.sink == null || address.checking || address.awaitsHeartbeat) {
                     continue;
                 }
                 if (nowNs - address.nextCheckNs < 0 || inFlight.get() >= MAX_CHECKS) {
@@ -116,11 +129,12 @@ final class AddressChecks {
         if (state == address.told || (!verified && early)) {
             return;
         }
-        boolean wasVerified = address.told == AddressState.ADDRESS_STATE_UNSPECIFIED;
+        boolean isFirst = address.told == AddressState.ADDRESS_STATE_UNSPECIFIED;
         address.told = state;
         if (!verified) {
-            LOG.warn(Reachability.problem(track.id, HostPort.format(track.host, track.port), state));
-        } else if (!wasVerified) {
+            LOG.warn(Reachability.problem(
+                    track.id, HostPort.format(track.host, track.port), state, address.wasVerified));
+        } else if (!isFirst) {
             LOG.info("Broker {} is reachable at its advertised address {}:{} again.", track.id, track.host, track.port);
         }
     }

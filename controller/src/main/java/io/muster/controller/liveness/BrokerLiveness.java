@@ -10,6 +10,7 @@ import io.muster.rpc.v1.AddressState;
  * @param isLeaseConfirmed it has told a voter of a renewal that has not expired, so it may serve even without a session
  * @param hasSession its stream is open
  * @param address whether it is reachable at its advertised address; unspecified while that is not known
+ * @param wasAddressVerified this process has answered at that address at some time
  * @param version the version of its software; empty without a session
  */
 public record BrokerLiveness(
@@ -18,7 +19,8 @@ public record BrokerLiveness(
         boolean isLeaseConfirmed,
         boolean hasSession,
         AddressState address,
+        boolean wasAddressVerified,
         String version) {
     public static final BrokerLiveness UNKNOWN =
-            new BrokerLiveness(-1, 0, false, false, AddressState.ADDRESS_STATE_UNSPECIFIED, "");
+            new BrokerLiveness(-1, 0, false, false, AddressState.ADDRESS_STATE_UNSPECIFIED, false, "");
 }

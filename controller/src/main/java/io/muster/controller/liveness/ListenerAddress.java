@@ -25,6 +25,10 @@ final class ListenerAddress {
     long nextCheckNs;
     /** Checks in a row that did not find the broker. */
     int failures;
+    /** The last check failed, and the broker has not been heard since. It may be frozen or gone, so a further check would show nothing. */
+    boolean awaitsHeartbeat;
+    /** This process start has answered at its advertised address. */
+    boolean wasVerified;
     /** When the session was opened; people are told only a while after that. */
     long sinceNs;
     /** What people are told: {@link #state()} once it is certain enough. */
@@ -53,6 +57,8 @@ final class ListenerAddress {
         }
         state = here ? AddressState.ADDRESS_VERIFIED : problem(dialled);
         failures = here ? 0 : failures + 1;
+        awaitsHeartbeat = !here;
+        wasVerified |= here;
     }
 
     private static AddressState problem(Dialled dialled) {

@@ -202,7 +202,8 @@ public final class Liveness {
                     .filter(reports -> reports.isRenewedSince(
                             broker, track.epoch, nowNs - settings.get().leaseNs()))
                     .isPresent();
-            return new BrokerLiveness(contact, lease, isConfirmed, track.sink != null, address, version);
+            return new BrokerLiveness(
+                    contact, lease, isConfirmed, track.sink != null, address, track.address.wasVerified, version);
         }
     }
 

@@ -150,7 +150,7 @@ public final class SessionRegistry {
             }
             track.checkGap(arrivalNs, settings.get());
             track.contact(arrivalNs);
-            track.address.heard();
+            addresses.heard(tracks, track);
             if (tracks.majority.isUnheard(track, settings.get().leaseNs())) {
                 tracks.poller.hurry(); // the voters may hear it again too
             }

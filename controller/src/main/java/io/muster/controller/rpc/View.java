@@ -70,6 +70,7 @@ public final class View {
                 .setLeaseLeftMs(life.leaseLeftMs())
                 .setVoter(voters.contains(broker.id()))
                 .setAddress(life.address())
+                .setAddressWasVerified(life.wasAddressVerified())
                 .setVersion(life.version())
                 .setApplicationVersion(broker.version().getName())
                 .setObserved(observation.status(broker))

@@ -123,7 +123,8 @@ final class HealingCluster {
 
     void failOver() {
         observed = ObservedStatus.begin(
-                (id, nowNs) -> new BrokerLiveness(0, 2_000, true, true, AddressState.ADDRESS_STATE_UNSPECIFIED, ""),
+                (id, nowNs) ->
+                        new BrokerLiveness(0, 2_000, true, true, AddressState.ADDRESS_STATE_UNSPECIFIED, false, ""),
                 () -> 2_000_000_000L,
                 new DepartedBrokers((image, broker) -> false),
                 decider.image(),

@@ -327,6 +327,46 @@ class DeathProofTest {
         assertThat(rig.controller.liveness().unreachableAddresses()).isZero();
     }
 
+    /** The kernel of a frozen process accepts connections, and nobody answers on them. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theAddressOfAFrozenBrokerIsNotBlamed(boolean wasVerified) {
+        if (!wasVerified) {
+            addresses.answers.put("ip5", Answer.by(""));
+        }
+        Rig.Client frozen = rig.client(5);
+        for (int freeze = 0; freeze < 2; freeze++) {
+            addresses.answers.put("ip5", Answer.by(""));
+            rig.pass(25_000, () -> beatNowAndThen(client));
+            assertThat(rig.controller.liveness().view(5, rig.nowNs).hasSession())
+                    .isTrue();
+            assertThat(rig.controller.liveness().unreachableAddresses()).isZero();
+
+            addresses.listen(5);
+            frozen.beat();
+            rig.pass(200);
+            assertThat(rig.controller.liveness().view(5, rig.nowNs).address())
+                    .isEqualTo(AddressState.ADDRESS_VERIFIED);
+        }
+    }
+
+    @Test
+    void aRunningBrokerThatStopsAnsweringAtItsAddressIsReportedAsVerifiedEarlier() {
+        addresses.refuse(5);
+        Rig.Client wrong = rig.client(5);
+        addresses.answers.put("ip2", Answer.SILENT);
+        rig.pass(12_000, () -> {
+            beatNowAndThen(client);
+            beatNowAndThen(wrong);
+        });
+
+        assertThat(rig.controller.liveness().unreachableAddresses()).isEqualTo(2);
+        assertThat(rig.controller.liveness().view(2, rig.nowNs).wasAddressVerified())
+                .isTrue();
+        assertThat(rig.controller.liveness().view(5, rig.nowNs).wasAddressVerified())
+                .isFalse();
+    }
+
     @Test
     void verifyingCostsLittle() {
         int before = addresses.asked;

@@ -138,13 +138,14 @@ final class VerifiedListener implements AutoCloseable {
                 stranger = true;
                 LOG.warn(
                         "Node {} of cluster {} answers at {}, the advertised address of voter {}. If that voter dies"
-                                + " while it leads, the others notice it only after the election timeout. Correct"
-                                + " advertised.listener of node {}.",
+                                + " while it leads, the others notice it only after the election timeout. {}",
                         reply.getNodeId(),
                         reply.getClusterId(),
                         listener,
                         nodeId,
-                        nodeId);
+                        incarnation.isEmpty()
+                                ? "Correct advertised.listener of node " + nodeId + "."
+                                : "It has answered there earlier, so it has probably stopped or moved.");
             }
             return false;
         }

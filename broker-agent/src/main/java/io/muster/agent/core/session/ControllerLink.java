@@ -76,6 +76,7 @@ public final class ControllerLink {
 
     private String lastProblem = "";
     private String addressProblem = "";
+    private boolean wasAddressVerified;
     /** The last refusal for another cluster, log or version; empty after a registration. */
     private String lastMismatch = "";
     /** The last controller's lease, so that a difference from this node's setting is logged once. */
@@ -436,7 +437,8 @@ public final class ControllerLink {
     }
 
     private void checkAddress(AddressState found) {
-        String problem = Reachability.problem(me, settings.endpoint(), found);
+        wasAddressVerified |= found == AddressState.ADDRESS_VERIFIED;
+        String problem = Reachability.problem(me, settings.endpoint(), found, wasAddressVerified);
         if (!problem.isEmpty() && !problem.equals(addressProblem)) {
             LOG.warn("Broker {}: {}", me, problem);
         } else if (problem.isEmpty() && !addressProblem.isEmpty()) {

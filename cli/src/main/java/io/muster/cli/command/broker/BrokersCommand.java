@@ -114,7 +114,8 @@ public final class BrokersCommand extends GroupCommand {
     }
 
     private static String addressProblem(BrokerInfo broker) {
-        return Reachability.problem(broker.getId(), broker.getEndpoint(), broker.getAddress());
+        return Reachability.problem(
+                broker.getId(), broker.getEndpoint(), broker.getAddress(), broker.getAddressWasVerified());
     }
 
     private static String lease(BrokerInfo broker) {

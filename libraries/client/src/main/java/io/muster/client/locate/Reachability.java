@@ -20,8 +20,9 @@ public final class Reachability {
      *
      * @param broker node id
      * @param endpoint the advertised address, "host:port"
+     * @param wasVerified this process of the broker has answered there earlier, so its config is not at fault
      */
-    public static String problem(int broker, String endpoint, AddressState state) {
+    public static String problem(int broker, String endpoint, AddressState state, boolean wasVerified) {
         if (!isBad(state)) {
             return "";
         }
@@ -33,8 +34,10 @@ public final class Reachability {
                     default -> "the responding process is a different one, or does not identify itself";
                 };
         return "The controller cannot reach broker " + broker + " at its advertised address " + endpoint + ": " + met
-                + ". If the broker dies, failover takes the session timeout. Correct its advertised.listener, or the "
-                + "network between the two hosts.";
+                + ". If the broker dies, failover takes the session timeout. "
+                + (wasVerified
+                        ? "It has answered there earlier; check its load, DNS, and the network between the two hosts."
+                        : "Correct its advertised.listener, or the network between the two hosts.");
     }
 
     /** The path to report for a broker that has connections of both kinds. */
