@@ -39,7 +39,7 @@ final class BusyPartitions {
             for (PartitionRefs refs : busy.partitions()) {
                 for (int number : refs.getPartitionsList()) {
                     image.partition(refs.getResourceId(), number)
-                            .filter(state -> state.leader() == broker || state.releasing() == broker)
+                            .filter(state -> state.owner() == broker)
                             .ifPresent(state -> slots.add(state.slot()));
                 }
             }
@@ -49,7 +49,7 @@ final class BusyPartitions {
 
     /** The age that the partition's owner has reported; 0 if none. */
     long ageMs(PartitionState state) {
-        Report report = byBroker.get(state.isHandingOver() ? state.releasing() : state.leader());
+        Report report = byBroker.get(state.owner());
         if (report == null) {
             return 0;
         }

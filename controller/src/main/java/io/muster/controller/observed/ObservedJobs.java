@@ -64,7 +64,7 @@ public final class ObservedJobs {
     private static boolean isCurrent(@Nullable Entry entry, PartitionState state) {
         return entry != null
                 && entry.leaderEpoch() == state.leaderEpoch()
-                && ReportedJobs.ownerOf(state) != PartitionState.NONE;
+                && state.owner() != PartitionState.NONE;
     }
 
     private boolean hasReportedAll(PartitionState state) {
@@ -75,7 +75,7 @@ public final class ObservedJobs {
 
     /** True if its owner runs 0.5.0, which neither reports jobs nor takes orders. */
     public boolean hasOldOwner(PartitionState state) {
-        return image.broker(ReportedJobs.ownerOf(state))
+        return image.broker(state.owner())
                 .filter(owner -> !Feature.JOB_RECORDS.isIn(owner.maxFormatLevel()))
                 .isPresent();
     }
@@ -158,7 +158,7 @@ public final class ObservedJobs {
         return JobInfo.newBuilder()
                 .setResource(state.resource().name())
                 .setPartition(state.partition())
-                .setOwner(ReportedJobs.ownerOf(state))
+                .setOwner(state.owner())
                 .setActivity(activity)
                 .setState(job)
                 .build();

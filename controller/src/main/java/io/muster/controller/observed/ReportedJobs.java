@@ -48,7 +48,7 @@ public final class ReportedJobs {
         boolean isOwner = report.getLeaderEpoch() >= image.nextOffset()
                 ? size < image.partitionCount() + UNKNOWN_JOBS_MAX
                 : image.partition(key.resourceId, key.partition)
-                        .filter(state -> state.leaderEpoch() == report.getLeaderEpoch() && ownerOf(state) == broker)
+                        .filter(state -> state.leaderEpoch() == report.getLeaderEpoch() && state.owner() == broker)
                         .isPresent();
         if (!isOwner) {
             return;
@@ -92,11 +92,6 @@ public final class ReportedJobs {
                 .setFailures(reported.getFailures())
                 .setFailing(reported.getFailing())
                 .build();
-    }
-
-    /** The broker that leads or releases the partition; {@link PartitionState#NONE} if there is none. */
-    static int ownerOf(PartitionState state) {
-        return state.isHandingOver() ? state.releasing() : state.leader();
     }
 
     synchronized void forget(Resource deleted) {

@@ -321,6 +321,11 @@ public sealed class PartitionState {
         return releasing;
     }
 
+    /** The broker that leads the partition or still has to release it, or {@link #NONE}. */
+    public int owner() {
+        return isHandingOver() ? releasing : leader;
+    }
+
     /** The broker chosen as the next leader, or {@link #NONE}. */
     public int target() {
         return target;

@@ -68,7 +68,7 @@ final class HistoryFilter {
     /** The log does not say who last led a partition without an owner, so each of its replicas may have. */
     private boolean isWantedTransfer(PartitionState old, PartitionState now) {
         int id = wanted.getBroker();
-        int owner = NewLeaders.owner(old);
+        int owner = old.owner();
         return isOfWantedResource(now)
                 && (!wanted.hasBroker()
                         || now.leader() == id

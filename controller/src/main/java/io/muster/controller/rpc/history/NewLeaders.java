@@ -43,11 +43,6 @@ final class NewLeaders {
     }
 
     private static boolean isTransfer(PartitionState old, PartitionState now) {
-        return now.leader() == NONE ? owner(old) != NONE && owner(now) == NONE : now.leader() != old.leader();
-    }
-
-    /** The broker that leads the partition or still has to release it, or {@link PartitionState#NONE}. */
-    static int owner(PartitionState state) {
-        return state.leader() == NONE ? state.releasing() : state.leader();
+        return now.leader() == NONE ? old.owner() != NONE && now.owner() == NONE : now.leader() != old.leader();
     }
 }
