@@ -1,5 +1,6 @@
 package io.muster.agent.core.session;
 
+import io.muster.agent.core.base.Nanos;
 import io.muster.rpc.v1.LeasePromise;
 import java.util.HashMap;
 import java.util.Map;
@@ -19,7 +20,7 @@ final class QuorumEnd {
         if (answer.getExiting()) {
             stayingUntilNs.remove(answer.getRaftId());
         } else if (answer.getLeaseMs() > 0) {
-            stayingUntilNs.put(answer.getRaftId(), nowNs + answer.getLeaseMs() * 1_000_000);
+            stayingUntilNs.put(answer.getRaftId(), nowNs + Nanos.ofMillis(answer.getLeaseMs()));
         } else {
             return;
         }
