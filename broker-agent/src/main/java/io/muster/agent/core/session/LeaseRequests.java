@@ -43,7 +43,6 @@ public final class LeaseRequests {
     private final LeaseRequest.Builder request;
     private final NavigableMap<Long, Pending> pending = new TreeMap<>();
     private final QuorumEnd exits = new QuorumEnd();
-    private volatile boolean quorumEnds;
     private long logId;
     private long lastSentNs = Nanos.NEVER;
     private @Nullable Renewal newest;
@@ -109,17 +108,16 @@ public final class LeaseRequests {
 
     /** Notes whether the voter is exiting. Returns true if that has changed {@link #quorumEnds}. */
     public synchronized boolean noteExit(LeasePromise answer, long nowNs) {
-        boolean before = quorumEnds;
+        boolean before = quorumEnds();
         if (answer.getLogId() == logId) {
             exits.answered(answer, nowNs);
-            quorumEnds = exits.quorumEnds();
         }
-        return quorumEnds != before;
+        return quorumEnds() != before;
     }
 
     /** See {@link QuorumEnd}. */
     public boolean quorumEnds() {
-        return quorumEnds;
+        return exits.quorumEnds();
     }
 
     /** Whether this broker has finished its last saves before the quorum ends. An exiting voter waits for that, so it is sent at once. */

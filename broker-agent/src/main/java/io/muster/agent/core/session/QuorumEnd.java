@@ -8,13 +8,13 @@ import java.util.Map;
 /**
  * Tells from the voters' lease answers whether the quorum is about to end: a voter is exiting, and the others that renew this broker's lease
  * are no majority. So a voter that has misjudged the others interrupts no work. It lasts until such a majority answers again.
- * Not thread-safe.
+ * Not thread-safe, except for {@link #quorumEnds()}.
  */
 final class QuorumEnd {
     /** By Raft id, when the last promise of each voter that is not exiting runs out. */
     private final Map<String, Long> stayingUntilNs = new HashMap<>();
 
-    private boolean quorumEnds;
+    private volatile boolean quorumEnds;
 
     void answered(LeasePromise answer, long nowNs) {
         if (answer.getExiting()) {
