@@ -80,7 +80,17 @@ public final class OneLine {
         }
         int head = (maxChars - 3) / 2;
         int tail = text.length() - head;
-        return text.substring(0, Character.isLowSurrogate(text.charAt(head)) ? head - 1 : head) + "..."
+        return start(text, head) + "..."
                 + text.substring(Character.isLowSurrogate(text.charAt(tail)) ? tail + 1 : tail);
+    }
+
+    /** {@code text} with its end replaced by {@code mark} if it is longer than {@code maxChars}. */
+    public static String abbreviateEnd(String text, int maxChars, String mark) {
+        return text.length() <= maxChars ? text : start(text, maxChars - mark.length()) + mark;
+    }
+
+    /** Splits no surrogate pair. */
+    private static String start(String text, int maxChars) {
+        return text.substring(0, Character.isLowSurrogate(text.charAt(maxChars)) ? maxChars - 1 : maxChars);
     }
 }

@@ -22,7 +22,7 @@ public final class ApplicationText {
 
     /** For the controller: one line of at most {@link #MAX_CHARS}, which refers to the {@link #logged} text if it is cut. Empty for null. */
     public static String line(@Nullable String text) {
-        return cut(logged(text), MAX_CHARS, OneLine.MORE_IN_LOG);
+        return OneLine.abbreviateEnd(logged(text), MAX_CHARS, OneLine.MORE_IN_LOG);
     }
 
     /** For the broker's log, which has room for a long line. Empty for null. */
@@ -31,15 +31,7 @@ public final class ApplicationText {
             return "";
         }
         String redacted = Secrets.redact(text.substring(0, Math.min(text.length(), SEARCHED_CHARS)));
-        return cut(plainLine(redacted), LOGGED_CHARS, "…");
-    }
-
-    private static String cut(String line, int maxChars, String mark) {
-        if (line.length() <= maxChars) {
-            return line;
-        }
-        int end = maxChars - mark.length();
-        return line.substring(0, Character.isLowSurrogate(line.charAt(end)) ? end - 1 : end) + mark;
+        return OneLine.abbreviateEnd(plainLine(redacted), LOGGED_CHARS, "…");
     }
 
     private static String plainLine(String text) {
