@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * One run of a periodic job, which is interrupted when another owner may start. The thread belongs to the application, so the interrupt
  * is set only while the job runs, and is cleared afterwards. Thread-safe.
  */
-final class PeriodicRun implements Workloads.Job, AutoCloseable {
+final class PeriodicRun implements AutoCloseable {
     private static final SafeLogger LOG = SafeLogger.of(PeriodicRun.class);
 
     /** The interrupt has ended the run, so it is neither done nor a failure. */
@@ -48,14 +48,13 @@ final class PeriodicRun implements Workloads.Job, AutoCloseable {
         LOG.warn("Interrupted the periodic run of {}, because {}", ownership.partition(), reason);
     }
 
-    @Override
-    public void run(Ownership owner) throws Exception {
+    void run() throws Exception {
         begin();
         try {
-            job.run(owner);
+            job.run(ownership);
         } catch (Throwable e) {
             if (end()) {
-                LOG.debug("The interrupted run of {} has ended", owner.partition(), e);
+                LOG.debug("The interrupted run of {} has ended", ownership.partition(), e);
                 throw new Interrupted();
             }
             throw e;

@@ -115,7 +115,7 @@ final class PeriodicWorkload implements Workload {
         LedJob.Started started = led.begin();
         JobRecord after;
         try {
-            run.run(ownership);
+            run.run();
             reportToGate(ownership, null);
             after = led.after(started, null);
         } catch (Throwable e) {
