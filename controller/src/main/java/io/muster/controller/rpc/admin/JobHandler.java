@@ -99,7 +99,7 @@ record JobHandler(ControllerRuntime controller, AdminReads reads, AdminChanges c
         if (request.hasPartition()) {
             order.setPartition(request.getPartition());
         }
-        Set<Integer> owners = RunJob.partitions(request, image).stream()
+        Set<Integer> owners = RunJob.partitions(request, image)
                 .filter(state -> state.leader() != PartitionState.NONE && state.leaderEpoch() < answer.getOffset())
                 .map(PartitionState::leader)
                 .collect(Collectors.toSet());

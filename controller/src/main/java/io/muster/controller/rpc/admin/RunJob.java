@@ -17,6 +17,7 @@ import io.muster.rpc.v1.JobInfo.Activity;
 import io.muster.rpc.v1.RunJobRequest;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * An operator asks for one run of a periodic job. The log keeps only the request, which every format level can hold.
@@ -40,23 +41,23 @@ record RunJob(RunJobRequest request, String obstacle) implements AdminCommand<Ch
 
     @Override
     public Decision<ChangeReply> decide(MetadataImage image, DecisionContext context) {
-        List<PartitionState> partitions = partitions(request, image);
+        Resource resource = KnownResources.resource(image, request.getResource());
+        PartitionState first = KnownResources.partition(image, resource, request.getPartition());
         if (!obstacle.isEmpty()) {
             throw new MusterException(ErrorCode.FAILED_PRECONDITION, obstacle);
         }
-        String which = partitions.size() == 1
-                ? partitions.get(0).name() + " on broker " + partitions.get(0).leader()
-                : Sentences.count(partitions.size(), "partition") + " of " + request.getResource();
+        String which = request.hasPartition() || resource.partitions() == 1
+                ? first.name() + " on broker " + first.leader()
+                : Sentences.count(resource.partitions(), "partition") + " of " + request.getResource();
         return OperatorDecision.of("One run of the job was requested for " + which, List.of());
     }
 
-    static List<PartitionState> partitions(RunJobRequest request, MetadataImage image) {
+    static Stream<PartitionState> partitions(RunJobRequest request, MetadataImage image) {
         Resource resource = KnownResources.resource(image, request.getResource());
         return (request.hasPartition()
                         ? IntStream.of(request.getPartition())
                         : IntStream.range(0, resource.partitions()))
-                .mapToObj(number -> KnownResources.partition(image, resource, number))
-                .toList();
+                .mapToObj(number -> KnownResources.partition(image, resource, number));
     }
 
     private static void check(PartitionState state, ObservedJobs jobs) {
