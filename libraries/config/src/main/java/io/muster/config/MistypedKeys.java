@@ -32,12 +32,17 @@ public final class MistypedKeys {
 
     /** One sentence for each {@code MUSTER_} variable that is nearly that of a key. */
     public static List<String> inEnvironment(Collection<String> variables) {
+        List<String> unknown = variables.stream()
+                .filter(name -> name.startsWith(ConfigKey.ENVIRONMENT_PREFIX) && !isKnown(name))
+                .sorted()
+                .toList();
+        if (unknown.isEmpty()) {
+            return List.of();
+        }
         Map<String, String> byKey =
                 ConfigKeys.all().stream().collect(Collectors.toMap(ConfigKey::name, ConfigKey::environmentName));
         List<String> keys = ConfigKeys.all().stream().map(ConfigKey::name).toList();
-        return variables.stream()
-                .filter(name -> name.startsWith(ConfigKey.ENVIRONMENT_PREFIX) && !isKnown(name))
-                .sorted()
+        return unknown.stream()
                 .flatMap(name -> meant(name.substring(ConfigKey.ENVIRONMENT_PREFIX.length()), keys)
                         .map(key -> "environment " + name + " is not a key; did you mean " + byKey.get(key) + "?")
                         .stream())
