@@ -2,7 +2,6 @@ package io.muster.node.config;
 
 import io.muster.config.BrokerKeys;
 import io.muster.metadata.image.broker.BrokerLimits;
-import io.muster.metadata.image.broker.CodeTags;
 import io.muster.rpc.v1.Registration;
 import java.util.Map;
 
@@ -21,13 +20,12 @@ final class RegistrationChecks {
         Map<String, String> tags = draft.find(BrokerKeys.TAGS).orElse(Map.of());
         Map<String, String> endpoints = draft.find(BrokerKeys.ENDPOINTS).orElse(Map.of());
         int bytes = OTHER_BYTES
-                + Registration.newBuilder()
-                        .putAllTags(CodeTags.others(tags))
+                + BrokerLimits.registrationBytes(Registration.newBuilder()
+                        .putAllTags(tags)
                         .putAllEndpoints(endpoints)
                         .setRack(draft.find(BrokerKeys.RACK).orElse(""))
                         .setApplicationVersion(draft.find(BrokerKeys.VERSION).orElse(""))
-                        .build()
-                        .getSerializedSize();
+                        .build());
         if (bytes > BrokerLimits.REGISTRATION_BYTES_MAX) {
             draft.problem(
                     draft.isSet(BrokerKeys.ENDPOINTS) ? BrokerKeys.ENDPOINTS : BrokerKeys.TAGS,

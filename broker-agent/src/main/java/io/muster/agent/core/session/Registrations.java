@@ -2,7 +2,6 @@ package io.muster.agent.core.session;
 
 import io.muster.agent.core.base.AgentSettings;
 import io.muster.metadata.image.broker.BrokerLimits;
-import io.muster.metadata.image.broker.CodeTags;
 import io.muster.metadata.image.broker.StoredLists;
 import io.muster.metadata.record.PeerVersion;
 import io.muster.rpc.v1.Registration;
@@ -20,12 +19,7 @@ public final class Registrations {
                     throw new IllegalArgumentException("The endpoint '" + OneLine.of(name, 100)
                             + "' contains the control character " + OneLine.escape(control) + "; remove it.");
                 }));
-        int bytes = of(settings, endpoints).toBuilder()
-                .clearWorkload()
-                .clearTags()
-                .putAllTags(CodeTags.others(settings.tags()))
-                .build()
-                .getSerializedSize();
+        int bytes = BrokerLimits.registrationBytes(of(settings, endpoints));
         if (bytes > BrokerLimits.REGISTRATION_BYTES_MAX) {
             throw new IllegalArgumentException("With these endpoints, the registration of broker " + settings.nodeId()
                     + " takes " + bytes + " bytes and the limit is " + BrokerLimits.REGISTRATION_BYTES_MAX

@@ -23,7 +23,6 @@ import io.muster.metadata.image.MetadataSize;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.broker.BrokerLimits;
-import io.muster.metadata.image.broker.CodeTags;
 import io.muster.metadata.image.broker.HandledResources;
 import io.muster.metadata.image.broker.Losses;
 import io.muster.metadata.image.broker.RemovedBroker;
@@ -329,12 +328,7 @@ public record RegisterBroker(
                 names <= BrokerLimits.NAMES_BYTES_MAX,
                 "the names of its singletons and resources take " + names + " bytes and the limit is "
                         + BrokerLimits.NAMES_BYTES_MAX);
-        int bytes = broker.toBuilder()
-                .clearWorkload()
-                .clearTags()
-                .putAllTags(CodeTags.others(broker.getTagsMap()))
-                .build()
-                .getSerializedSize();
+        int bytes = BrokerLimits.registrationBytes(broker);
         require(
                 bytes <= BrokerLimits.REGISTRATION_BYTES_MAX,
                 "it takes " + bytes + " bytes and the limit is " + BrokerLimits.REGISTRATION_BYTES_MAX

@@ -1,5 +1,6 @@
 package io.muster.metadata.image.broker;
 
+import io.muster.rpc.v1.Registration;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.Map;
@@ -24,6 +25,16 @@ public final class BrokerLimits {
     private static final int FRAMING_BYTES = 6;
 
     private BrokerLimits() {}
+
+    /** The size of a registration without its {@linkplain #namesBytes names}, which {@link #REGISTRATION_BYTES_MAX} limits. */
+    public static int registrationBytes(Registration registration) {
+        return registration.toBuilder()
+                .clearWorkload()
+                .clearTags()
+                .putAllTags(CodeTags.others(registration.getTagsMap()))
+                .build()
+                .getSerializedSize();
+    }
 
     /** The bytes that a registration needs for the handled resources, and for the {@link CodeTags} among its tags. */
     public static long namesBytes(Collection<String> resources, Map<String, String> tags) {
