@@ -19,7 +19,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
@@ -357,7 +356,7 @@ public final class DataDirectory {
             byte[] padded = Arrays.copyOf(bytes, Math.max(bytes.length, old.length));
             Arrays.fill(padded, bytes.length, padded.length, (byte) '\n');
             if (!Arrays.equals(old, padded)) { // a copy-on-write file system needs space even for this
-                Files.write(file, padded, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+                DurableFiles.overwrite(file, padded);
             }
             DurableFiles.syncDirectory(DurableFiles.parentOf(file));
         }

@@ -12,13 +12,10 @@ import io.muster.task.Waits;
 import io.muster.text.SavedText;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.CountDownLatch;
@@ -169,13 +166,8 @@ final class DataStampFile implements DataStamp {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         if (Files.notExists(target) || hasOtherLinks(target)) {
             DurableFiles.write(target, bytes);
-            return;
-        }
-        try (FileChannel out = FileChannel.open(target, StandardOpenOption.WRITE)) {
-            for (ByteBuffer rest = ByteBuffer.wrap(bytes); rest.hasRemaining(); ) {
-                out.write(rest);
-            }
-            out.truncate(bytes.length).force(false);
+        } else {
+            DurableFiles.overwrite(target, bytes);
         }
     }
 

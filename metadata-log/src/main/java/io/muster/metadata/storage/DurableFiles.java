@@ -31,6 +31,16 @@ public final class DurableFiles {
         publish(temporary, file);
     }
 
+    /** Replaces the content of an existing file in place. That needs no free block, and is atomic only within one sector. */
+    public static void overwrite(Path file, byte[] bytes) throws IOException {
+        try (FileChannel out = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            for (ByteBuffer rest = ByteBuffer.wrap(bytes); rest.hasRemaining(); ) {
+                out.write(rest);
+            }
+            out.truncate(bytes.length).force(false);
+        }
+    }
+
     /** Renames a file that is already on disk to its final name, and makes the rename durable. */
     public static void publish(Path temporary, Path file) throws IOException {
         Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
