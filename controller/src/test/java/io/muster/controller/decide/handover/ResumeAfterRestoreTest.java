@@ -257,6 +257,25 @@ class ResumeAfterRestoreTest {
     }
 
     @Test
+    void aReassignmentToAnOlderCopyNamesTheCommandThatConfirmsIt() {
+        DurableCluster c = DurableCluster.replicated(3, 1);
+        FakeReports reports = restore(c);
+        reports.endsAt(1, 5, 5);
+        reports.endsAt(2, 5, 20);
+        reports.endsAt(3, 5, 10);
+        long offset = c.decider.image().nextOffset();
+
+        assertThatThrownBy(() -> c.reassign(0, 1, 2, 3))
+                .hasMessageContaining("confirm this one with 'muster partitions elect d/0 --unclean --to 1' and retry");
+        assertThat(c.decider.image().nextOffset()).isEqualTo(offset);
+
+        c.elect(DurableCluster.unclean(0).setTo(1));
+        assertThatThrownBy(() -> c.reassign(0, 3, 2, 1)).hasMessageContaining("--unclean --to 3");
+        assertThat(c.reassign(0, 1, 2, 3)).contains("continues from the copy on broker 1");
+        assertThat(resume(c)).isEqualTo(1);
+    }
+
+    @Test
     void aReassignmentWaitsForUnknownBrokers() {
         DurableCluster c = DurableCluster.replicated(3, 1);
         FakeReports reports = restore(c);
