@@ -88,12 +88,17 @@ class ShippedFilesIT {
     }
 
     @Test
-    void theSiteHasJavadocForExactlyThePublicApi() throws IOException {
+    void theSiteHasJavadocForExactlyThePublicApiAndItsMessages() throws IOException {
         Path api = Distribution.home().resolve("site/api");
+        List<String> pages = Stream.concat(API.stream(), PublicApi.messages().stream())
+                .map(ShippedFilesIT::javadocPage)
+                .toList();
 
         assertThat(files(api, ".*(?<!class-use)/[A-Z][\\w.]*\\.html"))
                 .map(page -> api.relativize(page).toString())
-                .containsExactlyInAnyOrderElementsOf(javadocPages(".*"));
+                .filteredOn(page -> !page.endsWith("OrBuilder.html")) // comes with a nested message
+                .as("testing/testkit/pom.xml lists the messages that have pages")
+                .containsExactlyInAnyOrderElementsOf(pages);
     }
 
     @ParameterizedTest
@@ -116,9 +121,13 @@ class ShippedFilesIT {
 
     private static List<String> javadocPages(String regex) {
         return API.stream()
-                .map(type -> type.getName().replace('.', '/').replace('$', '.') + ".html")
+                .map(ShippedFilesIT::javadocPage)
                 .filter(page -> page.matches(regex))
                 .toList();
+    }
+
+    private static String javadocPage(Class<?> type) {
+        return type.getName().replace('.', '/').replace('$', '.') + ".html";
     }
 
     @Test

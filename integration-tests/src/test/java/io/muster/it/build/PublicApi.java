@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -42,6 +45,23 @@ public final class PublicApi {
         types.sort(Comparator.comparing(Class::getName));
         assertThat(types).hasSizeGreaterThan(PACKAGES.size());
         return types;
+    }
+
+    /** The generated types that the API names, and those that they name in turn, such as their builders and the types of their fields. */
+    public static Set<Class<?>> messages() {
+        Set<Class<?>> messages = new HashSet<>();
+        Queue<Class<?>> unread = new ArrayDeque<>(types());
+        while (!unread.isEmpty()) {
+            ApiPrinter printer = new ApiPrinter(unread.remove());
+            printer.print();
+            for (Class<?> type : printer.mentioned()) {
+                // An interface is the OrBuilder of a message, and only repeats its getters.
+                if (MESSAGE_PACKAGES.contains(type.getPackageName()) && !type.isInterface() && messages.add(type)) {
+                    unread.add(type);
+                }
+            }
+        }
+        return messages;
     }
 
     /** A public type inside one that is not public cannot be named by users. */
