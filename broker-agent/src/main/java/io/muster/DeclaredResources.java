@@ -15,12 +15,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.event.Level;
 
@@ -51,8 +53,16 @@ final class DeclaredResources implements AutoCloseable {
             Threads.numberedDaemons("muster-declared-"),
             new ThreadPoolExecutor.DiscardPolicy());
 
+    private volatile Supplier<CompletionStage<?>> nextJoin = CompletableFuture::new;
+
     DeclaredResources(LongSupplier clockNs) {
         this.clockNs = clockNs;
+    }
+
+    /** A declaration that waits is also retried when the stage completes that {@code event} has supplied before its last attempt. */
+    DeclaredResources retryingAt(Supplier<CompletionStage<?>> event) {
+        nextJoin = event;
+        return this;
     }
 
     /**
@@ -107,13 +117,14 @@ final class DeclaredResources implements AutoCloseable {
 
         void enqueue() {
             threads.execute(() -> {
+                CompletionStage<?> join = nextJoin.get();
                 try {
                     ensure.run();
                     missing.remove(name);
                     ended.complete(true);
                 } catch (RuntimeException e) {
                     if (!threads.isShutdown()) {
-                        failed(e);
+                        failed(e, join);
                     }
                 }
             });
@@ -126,7 +137,7 @@ final class DeclaredResources implements AutoCloseable {
             return nowNs - shortageSinceNs.getAsLong() < START_TIME.toNanos();
         }
 
-        private void failed(RuntimeException failure) {
+        private void failed(RuntimeException failure, CompletionStage<?> join) {
             ErrorCode code = failure instanceof MusterException known ? known.code() : ErrorCode.INTERNAL;
             boolean lacksBrokers = failure instanceof MusterException known && ErrorStatus.isBrokerShortage(known);
             String why = Objects.requireNonNullElse(failure.getMessage(), failure.toString());
@@ -142,7 +153,9 @@ final class DeclaredResources implements AutoCloseable {
                 boolean warns = lacksBrokers && !isStarting && !hasLoggedShortage;
                 hasLoggedShortage |= warns;
                 LOG.log(warns ? Level.WARN : Level.DEBUG, "Still waiting to create resource {}. {}", name, why);
-                var unused = SharedThreads.after(WAITING_BACKOFF_MS.delay(++waits), this::enqueue);
+                CompletableFuture<Boolean> due = new CompletableFuture<>();
+                var unusedTimer = SharedThreads.after(WAITING_BACKOFF_MS.delay(++waits), () -> due.complete(true));
+                var unused = due.runAfterEither(join, this::enqueue);
             } else if (code == ErrorCode.INVALID_ARGUMENT || code == ErrorCode.INTERNAL) {
                 LOG.error(
                         "The declared resource {} was refused, and is not retried until the next start. {}", name, why);

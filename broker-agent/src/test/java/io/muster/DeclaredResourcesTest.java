@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -82,5 +83,26 @@ class DeclaredResourcesTest {
             await().until(() -> declared.warnings().isEmpty());
             assertThat(created).isEqualTo(specs.keySet());
         }
+    }
+
+    @Test
+    void aJoinEndsTheBackoff() {
+        MusterException refusal = new MusterException(ErrorCode.FAILED_PRECONDITION, "Too few brokers.");
+        AtomicLong attempts = new AtomicLong();
+
+        try (DeclaredResources declared = new DeclaredResources(() -> 0)) {
+            // A broker joins during each attempt. With backoff, these would take minutes.
+            declared.retryingAt(() -> CompletableFuture.completedFuture(true))
+                    .create(
+                            (name, spec) -> {
+                                if (attempts.incrementAndGet() < 500) {
+                                    throw new MusterException(
+                                            refusal.code(), "Not yet.", ErrorStatus.ofBrokerShortage(refusal));
+                                }
+                            },
+                            Map.of("late", SPEC));
+            await().until(() -> declared.warnings().isEmpty());
+        }
+        assertThat(attempts).hasValue(500);
     }
 }

@@ -20,7 +20,6 @@ import java.util.function.Supplier;
 final class ConfigDriftMonitor implements AutoCloseable {
     private static final SafeLogger LOG = SafeLogger.of(ConfigDriftMonitor.class);
     private static final long ASK_TIMEOUT_MS = 1_000;
-    private static final long FIRST_MS = 500;
     /** Pause soon after the start, while not every server has answered, or something differs that may pass. */
     private static final long SOON_MS = 5_000;
 
@@ -64,7 +63,7 @@ final class ConfigDriftMonitor implements AutoCloseable {
 
     /** Starts comparing. This node's own listener should be open. */
     void start() {
-        asking.start(FIRST_MS);
+        asking.start(0);
     }
 
     private void round() {

@@ -13,14 +13,17 @@ import io.muster.net.HostPort;
 import io.muster.node.rpc.NodeService;
 import io.muster.node.rpc.RpcServer;
 import io.muster.quorum.VoterPosition;
+import io.muster.quorum.admission.PeerLog;
 import io.muster.quorum.admission.VoterClaim;
 import io.muster.rpc.v1.DescribeNodeReply;
 import io.muster.rpc.v1.DescribeNodeRequest;
 import io.muster.rpc.v1.NodeServiceGrpc;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -61,6 +64,58 @@ class PeerLogsTest {
             logs.ask(new Voter(2, address), own, true).toCompletableFuture().get(30, TimeUnit.SECONDS);
             assertThat(dialled).hasValue(2);
         }
+    }
+
+    @Test
+    void votersThatASurveyHasFoundAreAskedWithoutNewConnections() throws Exception {
+        Map<Integer, HostPort> listeners = new ConcurrentHashMap<>();
+        var dialled = new AtomicInteger();
+        Channels counted = Channels.plain().map(builder -> {
+            dialled.incrementAndGet();
+            return builder;
+        });
+        try (RpcServer second = voter(2, listeners);
+                RpcServer third = voter(3, listeners);
+                var lasting = new OpenChannels(Channels.plain())) {
+            List<HostPort> servers =
+                    List.of(new HostPort("127.0.0.1", second.port()), new HostPort("127.0.0.1", third.port()));
+            listeners.putAll(Map.of(2, servers.get(0), 3, servers.get(1)));
+            var logs = new PeerLogs(
+                    new NodeQuestions(counted),
+                    new HostPort("127.0.0.1", 1),
+                    servers,
+                    () -> 0,
+                    voter -> Optional.empty(),
+                    (from, to) -> {});
+            logs.connectBy(at -> Optional.of(lasting.to(at)));
+
+            assertThat(logs.everybody()).hasSize(2);
+            assertThat(ask(logs, 2).nodeId()).isEqualTo(2);
+            assertThat(ask(logs, 3).nodeId()).isEqualTo(3);
+            assertThat(dialled).hasValue(2);
+
+            // Like a load balancer, the address is not the listener of the node that answers.
+            listeners.put(3, new HostPort("elsewhere", 1));
+            assertThat(logs.everybodyEvenIfSlow().answers()).hasSize(2);
+            assertThat(ask(logs, 3).nodeId()).isEqualTo(3);
+            assertThat(dialled).hasValue(5);
+        }
+    }
+
+    private static RpcServer voter(int id, Map<Integer, HostPort> listeners) {
+        NodeService service = new NodeService(asked -> DescribeNodeReply.newBuilder()
+                .setNodeId(id)
+                .addRoles(Role.CONTROLLER.word())
+                .setAdvertisedListener(String.valueOf(listeners.get(id)))
+                .build());
+        return RpcServer.open(new InetSocketAddress("127.0.0.1", 0), List.of(service), builder -> {});
+    }
+
+    private static PeerLog ask(PeerLogs logs, int voter) throws Exception {
+        VoterClaim own = new VoterClaim(1, "ours", "directory", 1, "run", VoterPosition.NONE);
+        return logs.ask(new Voter(voter, new HostPort("127.0.0.1", 1)), own, true)
+                .toCompletableFuture()
+                .get(30, TimeUnit.SECONDS);
     }
 
     @Test

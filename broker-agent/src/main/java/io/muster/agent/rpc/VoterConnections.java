@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ObjLongConsumer;
@@ -53,6 +54,8 @@ public final class VoterConnections implements AutoCloseable {
 
     /** From the last promise; 0 before the first. */
     private volatile long leaseMs;
+
+    private final AtomicBoolean endsBackoff = new AtomicBoolean();
 
     private long maintainedNs;
     private boolean closed;
@@ -120,6 +123,11 @@ public final class VoterConnections implements AutoCloseable {
         onNews.run();
     }
 
+    /** Makes the next {@link #maintain} dial the voters that were down, whatever their backoff. Takes no lock. */
+    public void retryNow() {
+        endsBackoff.set(true);
+    }
+
     /** True if every stream works and has answered, so {@link #maintain} is not needed until there is news. Takes no lock. */
     public boolean isIdle() {
         List<VoterCall<?, ?>> calls = settled;
@@ -147,11 +155,16 @@ public final class VoterConnections implements AutoCloseable {
                 stream.renew();
             }
         });
+        boolean retries = endsBackoff.getAndSet(false);
+        if (retries) {
+            leases.values().forEach(ReconnectingStream::retryNow);
+            watches.values().forEach(ReconnectingStream::retryNow);
+        }
         long timeoutNs = leaseTimeoutNs(stepNs);
         leases.values().forEach(stream -> stream.connectIfDue(timeoutNs, nowNs));
         watches.forEach((endpoint, watch) -> {
             ReconnectingStream<LeaseCall> lease = leases.get(endpoint);
-            if (lease != null && lease.isDown()) {
+            if (lease != null && lease.isDown() && !retries) {
                 watch.retryNow(); // one stream is enough to poll a voter that is down; this one follows it
             } else {
                 watch.connectIfDue(ReconnectingStream.TIMEOUT_NS, nowNs);

@@ -89,11 +89,13 @@ public final class Agent implements AutoCloseable {
 
     private final Feed feed;
     private final Thread thread;
+    private final CompletableFuture<Void> controllerHeard = new CompletableFuture<>();
     private final CompletableFuture<Void> active = new CompletableFuture<>();
     private final CompletableFuture<@Nullable MusterException> stopped = new CompletableFuture<>();
     private final CountDownLatch ended = new CountDownLatch(1);
     private volatile AgentStatus status;
     private volatile MetadataImage image = MetadataImage.EMPTY;
+    private volatile Runnable onImageChange = () -> {};
     /** As the controller said last. */
     private volatile long leaseNs;
 
@@ -142,7 +144,7 @@ public final class Agent implements AutoCloseable {
                 ReconnectThrottle.SHARED,
                 watching,
                 settings.bootstrapServers(),
-                inbox::controllerAnnounced,
+                this::announced,
                 this::promised);
         this.session = new SessionClient(channels, inbox);
         this.leaseEvents = new LeaseNotifier(application);
@@ -179,6 +181,31 @@ public final class Agent implements AutoCloseable {
                 0,
                 0);
         this.thread = Threads.daemon("muster-agent-" + settings.nodeId(), this::run);
+    }
+
+    private void announced(String endpoint, long epoch) {
+        inbox.controllerAnnounced(endpoint, epoch);
+        controllerHeard.complete(null);
+    }
+
+    /**
+     * The voter of this process has seen a change of leader. The first one may have started after this broker last dialled it, and
+     * announces itself only on an open watch. Never blocks.
+     */
+    public void leaderChanged() {
+        if (!controllerHeard.isDone()) {
+            timer.reconnect();
+        }
+    }
+
+    /** Completes when a controller has announced itself or has registered this broker. Dependent actions must not block. */
+    public CompletableFuture<Void> controllerHeard() {
+        return controllerHeard.copy();
+    }
+
+    /** Calls {@code listener} on the agent's thread after each change of {@link #image}. It must not block. */
+    public void onImageChange(Runnable listener) {
+        onImageChange = listener;
     }
 
     /** On an I/O thread, so that a busy agent does not delay its lease, and an idle one is not woken. */
@@ -269,6 +296,7 @@ public final class Agent implements AutoCloseable {
         }
         if (core.brokerEpoch() >= 0) {
             marks.told();
+            controllerHeard.complete(null);
         }
         publish();
         inbox.turnEnds();
@@ -276,7 +304,10 @@ public final class Agent implements AutoCloseable {
 
     private void publish() {
         ReplicaCounts replicas = core.replicaCounts();
-        image = core.image();
+        if (image != core.image()) {
+            image = core.image();
+            onImageChange.run();
+        }
         leaseNs = core.leaseNs();
         releaseNs = core.releaseTime().toNanos();
         AgentState state = core.state();

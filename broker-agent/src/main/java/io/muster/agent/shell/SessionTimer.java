@@ -53,6 +53,12 @@ final class SessionTimer implements AutoCloseable {
         sessionCheck.within(PERIOD_MS);
     }
 
+    /** Dials the voters that were down. Never blocks. */
+    void reconnect() {
+        voters.retryNow();
+        sessionCheck.within(0);
+    }
+
     /** The agent's thread is about to sleep for at most this time. */
     void sleeps(long sleepNs) {
         turnNs = System.nanoTime() + sleepNs;

@@ -39,7 +39,11 @@ public final class NodeMeters implements AutoCloseable {
     private static final String OPEN_METRICS = "application/openmetrics-text; version=1.0.0; charset=utf-8";
 
     private final PrometheusMeterRegistry scraped = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-    private final JvmGcMetrics garbageCollection = new JvmGcMetrics();
+
+    /** Null until {@link #showJvm}. */
+    private @Nullable JvmGcMetrics garbageCollection;
+
+    private boolean isClosed;
     /** Null if the program that embeds this node has none. */
     private final @Nullable MeterRegistry host;
     /** For the meters of Muster: in {@link #scraped}, and in {@link #host} if there is one. */
@@ -57,22 +61,30 @@ public final class NodeMeters implements AutoCloseable {
         scraped.config()
                 .meterFilter(MeterFilter.denyNameStartsWith("process.cpu.time"))
                 .meterFilter(promtoolNames());
+        Gauge.builder("muster.info", () -> 1)
+                .description("Version, node id and roles of this node, as labels; the value is always 1")
+                .tags("version", version, "node_id", Integer.toString(nodeId), "roles", roles)
+                .register(registry);
+    }
+
+    /** Adds the meters of the JVM, which load some hundred classes. The first scrape does that at the latest. */
+    public synchronized void showJvm() {
+        if (garbageCollection != null || isClosed) {
+            return;
+        }
         new JvmMemoryMetrics().bindTo(scraped);
         new JvmThreadMetrics().bindTo(scraped);
         new ClassLoaderMetrics().bindTo(scraped);
         new ProcessorMetrics().bindTo(scraped);
         new FileDescriptorMetrics().bindTo(scraped);
         new UptimeMetrics().bindTo(scraped);
+        garbageCollection = new JvmGcMetrics();
         garbageCollection.bindTo(scraped);
         if (ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system) {
             FunctionCounter.builder("process.cpu.seconds", system, s -> s.getProcessCpuTime() / 1e9)
                     .description("Processor time that this process has used")
                     .register(scraped);
         }
-        Gauge.builder("muster.info", () -> 1)
-                .description("Version, node id and roles of this node, as labels; the value is always 1")
-                .tags("version", version, "node_id", Integer.toString(nodeId), "roles", roles)
-                .register(registry);
     }
 
     /** Renames meters of libraries that promtool rejects: labels in camelCase, and a gauge that ends in "count". */
@@ -107,6 +119,7 @@ public final class NodeMeters implements AutoCloseable {
 
             @Override
             public void write(OutputStream out, String contentType) throws IOException {
+                showJvm();
                 scraped.scrape(out, contentType);
             }
         };
@@ -114,6 +127,7 @@ public final class NodeMeters implements AutoCloseable {
 
     /** All meters in the Prometheus text format. */
     public String text() {
+        showJvm();
         return scraped.scrape();
     }
 
@@ -163,9 +177,11 @@ public final class NodeMeters implements AutoCloseable {
     }
 
     @Override
-    public void close() {
-
-        garbageCollection.close();
+    public synchronized void close() {
+        isClosed = true;
+        if (garbageCollection != null) {
+            garbageCollection.close();
+        }
         if (host != null && registry instanceof CompositeMeterRegistry both) {
             both.remove(host); // what is measured from now on is nobody's
             both.getMeters().forEach(meter -> host.removeByPreFilterId(meter.getId()));

@@ -6,6 +6,7 @@ import io.muster.metadata.storage.StorageDirectory;
 import io.muster.node.config.NodeConfig;
 import io.muster.security.TransportSecurity;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
@@ -18,6 +19,7 @@ import java.util.function.Supplier;
  * @param security how the voter secures its connections to other voters
  * @param registry for its meters
  * @param differences settings that differ between nodes, files and the log, one sentence each
+ * @param controllerHeard completes when the node has heard of a controller, or has waited long enough for one
  * @param onFailure called with a reason when the voter has failed: the node must end
  */
 public record VoterPlace(
@@ -27,4 +29,5 @@ public record VoterPlace(
         TransportSecurity security,
         MeterRegistry registry,
         Supplier<List<String>> differences,
+        CompletionStage<?> controllerHeard,
         BiConsumer<String, Throwable> onFailure) {}

@@ -27,6 +27,9 @@ public interface VoterRole extends AutoCloseable {
     /** Calls {@code listener} after each change of {@link #image}. It must not block. */
     void onImageChange(Runnable listener);
 
+    /** Calls {@code listener} when this voter learns of a leader, or stops leading. It must not block. */
+    void onLeaderChange(Runnable listener);
+
     /**
      * Configures the node's gRPC server, before it is built, to record how connections end.
      *

@@ -112,6 +112,55 @@ class AgentSessionTest {
     }
 
     @Test
+    void waitsForTheFirstControllersAnnouncementInsteadOfPollingTheVoters() {
+        rig.core.start(rig.nowNs);
+        rig.connect();
+        rig.refuse(RefusalCode.NOT_CONTROLLER, "no leader", "");
+        rig.pass(900);
+        assertThat(rig.connects).hasSize(1);
+
+        rig.core.controllerAnnounced("c:1", 1, rig.nowNs);
+        rig.tick();
+        assertThat(rig.connects).hasSize(2).last().isEqualTo("c:1");
+    }
+
+    @Test
+    void keepsSearchingIfNoAnnouncementArrives() {
+        rig.core.start(rig.nowNs);
+        rig.connect();
+        rig.refuse(RefusalCode.NOT_CONTROLLER, "no leader", "");
+        rig.pass(2_000);
+        assertThat(rig.connects).hasSizeGreaterThan(1).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void registersAsSoonAsItsPreviousProcessIsFenced() {
+        postponedByThePreviousProcess();
+        rig.apply(rig.log.register(2, "other"));
+        assertThat(rig.connects).containsExactly("c:1");
+
+        rig.apply(rig.log.setState(ME, BrokerState.FENCED));
+        assertThat(rig.connects).containsExactly("c:1", "c:1");
+    }
+
+    @Test
+    void aPostponedRegistrationDoesNotWaitForAnotherAnnouncement() {
+        postponedByThePreviousProcess();
+        rig.pass(500);
+        assertThat(rig.connects).hasSize(2);
+    }
+
+    private void postponedByThePreviousProcess() {
+        rig.log.register(ME, "previous");
+        rig.log.setState(ME, BrokerState.UNFENCED);
+        rig.core.start(rig.nowNs);
+        rig.core.controllerAnnounced("c:1", 1, rig.nowNs);
+        rig.feedAll();
+        rig.connect();
+        rig.refuse(RefusalCode.OVERLOADED, "The last process may still own partitions.", "");
+    }
+
+    @Test
     void triesEveryBootstrapServerBeforeItPauses() {
         rig.core.start(rig.nowNs);
         rig.tick();

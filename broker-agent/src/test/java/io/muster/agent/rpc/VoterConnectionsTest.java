@@ -320,6 +320,19 @@ class VoterConnectionsTest {
     }
 
     @Test
+    void aVoterThatStartsLateIsWatchedWithoutABackoffOnRequest() throws IOException {
+        pass(10_000);
+        Voter late = new Voter("a:1", 1, ABC);
+        late.announce(1, ABC);
+
+        broker.retryNow();
+        broker.maintain(nowNs);
+
+        assertThat(announced).containsExactly("a:1 1");
+        assertThat(late.streams).hasSize(1);
+    }
+
+    @Test
     void membersOfOneJvmShareTheirPollsAndAllReturnTogether() throws IOException {
         broker = broker("a:1");
         IntStream.range(1, 40).forEach(i -> neighbours.add(broker("a:1")));

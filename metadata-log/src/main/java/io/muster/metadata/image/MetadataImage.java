@@ -303,6 +303,13 @@ public final class MetadataImage {
         return held == null ? BrokerWork.EMPTY : held;
     }
 
+    /** Whether the registered process of this broker may own partitions. No other process replaces it meanwhile. */
+    public boolean mayOwn(int broker) {
+        return broker(broker)
+                .filter(known -> !known.isFenced() || work(broker).releasingCount() > 0)
+                .isPresent();
+    }
+
     /** The partitions with a replica on the broker, by slot. */
     public Stream<PartitionState> partitionsOn(int broker) {
         return work(broker).replicaSlots().mapToObj(this::partitionAt);

@@ -29,7 +29,7 @@ public final class OwnFeed implements Feed, LogListener {
     static final int WAITING_MAX = 1_000;
 
     private static final long UNHEARD = -1;
-    /** How long the own log may take to load before the feed follows another voter. */
+    /** How long the own log may take to load before the feed follows another voter, if the cluster has a controller. */
     private static final long HEAD_START_NS = TimeUnit.MILLISECONDS.toNanos(300);
 
     private final Supplier<MetadataImage> own;
@@ -42,6 +42,7 @@ public final class OwnFeed implements Feed, LogListener {
     private boolean whole;
 
     private boolean loaded;
+    private boolean hasController;
     /** Another voter, followed instead of the own log for now. */
     private @Nullable Feed other;
     /** The offset that the other voter has reached; {@link #UNHEARD} until it has answered. */
@@ -92,6 +93,12 @@ public final class OwnFeed implements Feed, LogListener {
     private void skipToNewest() {
         waiting = new ArrayList<>();
         whole = true;
+        notifyAll();
+    }
+
+    /** The cluster has a controller. Before that, the other voters are starting too, and have nothing new to send. */
+    public synchronized void controllerHeard() {
+        hasController = true;
         notifyAll();
     }
 
@@ -167,6 +174,9 @@ public final class OwnFeed implements Feed, LogListener {
         long endNs = System.nanoTime() + HEAD_START_NS;
         while (!loaded && System.nanoTime() - endNs < 0) {
             TimeUnit.NANOSECONDS.timedWait(this, Math.max(1, endNs - System.nanoTime()));
+        }
+        while (!loaded && !hasController) {
+            wait();
         }
         if (!loaded && !closed && other == null) {
             followOther();

@@ -66,6 +66,11 @@ public final class GenerationWatch implements AutoCloseable {
     /** Takes the reply of a node, whoever asked for it. */
     public void onReply(HostPort address, DescribeNodeReply node) {
         evidence.in(address, node).ifPresent(this::found);
+        covered(address, node);
+    }
+
+    /** Takes a reply only as a reason not to poll that node. */
+    public void covered(HostPort address, DescribeNodeReply node) {
         if (!evidence.claimsNewer(node)) { // otherwise it may have proof as soon as it has loaded its log
             pause(address);
         }

@@ -140,6 +140,11 @@ public final class OtherVotersClient implements SecondVoter, ReportSource, AutoC
         return !closed && channels.isReady(server) ? Optional.of(channels.to(server)) : Optional.empty();
     }
 
+    /** The channel to a voter's listener, which connects if it has to; empty after {@link #close}. */
+    public synchronized Optional<Channel> connectTo(HostPort server) {
+        return closed ? Optional.empty() : Optional.of(channels.to(server));
+    }
+
     private Set<HostPort> servers(Stream<Integer> voters) {
         return voters.flatMap(voter -> listeners.apply(voter).map(Stream::of).orElseGet(bootstrap::stream))
                 .collect(Collectors.toSet());

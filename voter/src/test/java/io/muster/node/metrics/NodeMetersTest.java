@@ -27,6 +27,15 @@ class NodeMetersTest {
     }
 
     @Test
+    void theMetersOfTheJvmAreNotBoundDuringTheStart() {
+        try (NodeMeters meters = new NodeMeters("0.1.0", 1, "broker", null)) {
+            assertThat(meters.registry().find("jvm.memory.used").meters()).isEmpty();
+            meters.showJvm();
+            assertThat(meters.registry().find("jvm.memory.used").meters()).isNotEmpty();
+        }
+    }
+
+    @Test
     void openMetricsAreWrittenForWhoAsksForThem() throws IOException {
         try (NodeMeters meters = new NodeMeters("0.1.0", 1, "broker", null)) {
             String type = meters.page().contentType("application/openmetrics-text;version=1.0.0,text/plain;q=0.5");

@@ -10,6 +10,7 @@ import io.muster.log.v1.ClusterRecord;
 import io.muster.log.v1.Record;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -123,6 +124,7 @@ class OwnFeedTest implements FeedListener {
 
     @Test
     void aLogThatDoesNotLoadIsReplacedByAnotherVoterUntilItHasCaughtUp() {
+        feed.controllerHeard();
         feed.start();
         await().until(() -> others.size() == 1 && others.get(0).started);
         MetadataImage far = MetadataImage.EMPTY;
@@ -144,6 +146,14 @@ class OwnFeedTest implements FeedListener {
         assertThat(others.get(0).closed).isTrue();
         // a step that came with the change of source may be told twice
         assertThat(Set.copyOf(images)).containsExactlyInAnyOrder(far, log);
+    }
+
+    @Test
+    void noOtherVoterIsFollowedBeforeThereIsAController() {
+        feed.start();
+        await().during(Duration.ofMillis(600)).until(others::isEmpty);
+        feed.controllerHeard();
+        await().until(() -> others.size() == 1);
     }
 
     @Test

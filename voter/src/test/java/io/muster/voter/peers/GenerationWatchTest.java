@@ -96,6 +96,18 @@ class GenerationWatchTest {
     }
 
     @Test
+    void aServerThatHasAnsweredABlankVoterIsPolledOnlyIfItClaimsANewerGeneration() {
+        watch.covered(SERVER, node(2, 7).build());
+        watch.poll(image, broker -> false);
+        assertThat(asked).containsExactly(SERVER);
+        assertThat(found).isEmpty();
+
+        watch.covered(SERVER, node(2, 5).build());
+        watch.poll(image, broker -> false);
+        assertThat(asked).containsExactly(SERVER);
+    }
+
+    @Test
     void aBootstrapServerIsAskedEveryRoundUntilItHasLoadedItsLog() {
         watch.poll(image, Broker::isFenced);
         running.put(SERVER, node(2, 7).clearAppliedOffset().build());

@@ -41,6 +41,9 @@ public final class ControllerLink {
 
     private static final long REFUSED_PAUSE_NS = Nanos.ofMillis(500);
 
+    /** After a voter has said that there is no controller yet. The first one announces itself, which ends this pause. */
+    private static final long FIRST_ELECTION_PAUSE_NS = Nanos.ofMillis(2_000);
+
     private static final String UPGRADE_STEPS = " To upgrade from 0.5.0, " + PeerVersion.FINALIZE
             + ". From an earlier release, " + PeerVersion.FULL_STOP + ".";
 
@@ -73,6 +76,12 @@ public final class ControllerLink {
 
     /** Since when the controller refuses this broker for a reason that may pass. */
     private long refusedSinceNs = Nanos.NEVER;
+
+    /** The endpoint that has last told this process to register later; empty if none has. */
+    private String postponedBy = "";
+
+    /** According to the last image, an earlier process of this broker may own partitions. */
+    private boolean hasPredecessor;
 
     private String lastProblem = "";
     private String addressProblem = "";
@@ -139,6 +148,15 @@ public final class ControllerLink {
         if (isOpen() || !endpoint.equals(session.endpoint())) {
             followsAnnouncement = true;
             lost("the controller of epoch " + epoch + " is at " + endpoint, endpoint, nowNs);
+        }
+    }
+
+    /** Repeats a postponed registration as soon as the image shows that the previous process can be replaced. */
+    public synchronized void follow(MetadataImage image, long nowNs) {
+        boolean hadPredecessor = hasPredecessor;
+        hasPredecessor = brokerEpoch < 0 && image.mayOwn(me);
+        if (hadPredecessor && !hasPredecessor && brokerEpoch < 0 && !postponedBy.isEmpty()) {
+            finder.retryAt(postponedBy, nowNs);
         }
     }
 
@@ -280,7 +298,12 @@ public final class ControllerLink {
         boolean allAreForeign = firstJoin && foreign.containsAll(settings.bootstrapServers());
         return switch (refusal.getCode()) {
             case NOT_CONTROLLER -> {
+                boolean knowsNone = refusal.getController().isEmpty()
+                        || refusal.getController().equals(session.endpoint());
                 lost(message, refusal.getController(), nowNs);
+                if (firstJoin && knowsNone && announcedEpoch < 0) {
+                    finder.holdOff(nowNs, FIRST_ELECTION_PAUSE_NS);
+                }
                 yield mismatchIf(allAreForeign);
             }
             case STALE_EPOCH -> {
@@ -308,6 +331,10 @@ public final class ControllerLink {
                         Registrations.explainRefusal(settings, session.endpoints(), message),
                         nowNs);
             case OVERLOADED, REFUSAL_CODE_UNSPECIFIED, UNRECOGNIZED -> {
+                if (firstJoin) {
+                    postponedBy = session.endpoint();
+                    searchFromNs = Long.MIN_VALUE; // the controller is there, so no announcement follows
+                }
                 pause(message, nowNs);
                 yield Optional.empty();
             }

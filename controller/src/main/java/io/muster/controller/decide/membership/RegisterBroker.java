@@ -389,7 +389,7 @@ public record RegisterBroker(
                             + "; give this node a unique id, or stop that broker first.");
         }
         // Not final, whatever the directory: each new controller gives a dead process a whole session timeout.
-        if (!old.isFenced() || image.work(old.id()).releasingCount() > 0) {
+        if (image.mayOwn(old.id())) {
             throw new MusterException(
                     ErrorCode.OVERLOADED,
                     "The process that had node.id " + old.id() + " at " + old.endpoint()

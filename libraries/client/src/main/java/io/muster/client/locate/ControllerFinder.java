@@ -83,6 +83,12 @@ public final class ControllerFinder {
         notBeforeNs = Math.max(notBeforeNs, nowNs + holdNs / 2 + random.nextLong(holdNs / 2 + 1));
     }
 
+    /** Ends the pause: the next attempt goes to {@code endpoint}. */
+    public void retryAt(String endpoint, long nowNs) {
+        hint = endpoint;
+        notBeforeNs = nowNs;
+    }
+
     /** The controller answered: resets the state for the next search. */
     public void succeeded() {
         triedThisRound.clear();

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -22,6 +23,12 @@ final class Questions {
 
     /** Voters that are asked again, and whether their last reply stays valid if they do not answer. */
     private final Map<Integer, Boolean> repeated = new TreeMap<>();
+
+    /** The process of each voter that has last asked this one. */
+    private final Map<Integer, String> askingRuns = new ConcurrentHashMap<>();
+
+    /** Ends the wait of {@link #ask}. */
+    private volatile CompletableFuture<Void> news = new CompletableFuture<>();
 
     /** @param others the other voters as of now */
     Questions(Supplier<List<Voter>> others, PeerLogProbe probe) {
@@ -53,16 +60,24 @@ final class Questions {
 
     /**
      * Asks the voters that have not replied and have no open question. Returns with the next reply, or after {@code
-     * roundMs}. A voter that could not be reached is asked again after {@code roundMs} at the earliest.
+     * roundMs}. A voter that could not be reached is asked again after {@code roundMs}, or when a voter has {@link #started}.
      */
     void ask(VoterClaim own, boolean takesPart, long roundMs) throws InterruptedException {
         CompletableFuture<?>[] waiting = openMissing(own, takesPart);
-        CompletableFuture<Void> answered = new CompletableFuture<>();
+        CompletableFuture<Void> answered = news;
         for (CompletableFuture<?> question : waiting) {
             var unused = question.thenRun(() -> answered.complete(null));
         }
         await(answered, roundMs);
+        news = new CompletableFuture<>();
         collect();
+    }
+
+    /** Another voter has asked this one. The first question of a process shows that it can now be asked too. Takes no lock. */
+    void started(VoterClaim other) {
+        if (!other.run().equals(askingRuns.put(other.nodeId(), other.run()))) {
+            news.complete(null);
+        }
     }
 
     /** Asks all voters once and waits for all replies, up to the given time. */

@@ -122,6 +122,7 @@ public final class VoterAdmission {
         if (!own.records(other) || present.get().stream().noneMatch(voter -> voter.id() == other.nodeId())) {
             return Optional.empty();
         }
+        questions.started(other);
         Optional<VoterClaim> known = notes.of(other.raftId())
                 .map(claim -> acknowledged
                         .apply(claim.raftId())

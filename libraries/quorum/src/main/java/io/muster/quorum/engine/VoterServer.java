@@ -132,7 +132,7 @@ final class VoterServer implements AutoCloseable {
         RaftServer.Division division = server.getDivision(groupId);
         updaterStop = new UpdaterStop(division);
         rules.attach(division, own);
-        server.start();
+        DivisionBean.startWithout(server, division);
         members.follow(division);
         rules.start();
         return division;

@@ -53,7 +53,7 @@ public final class RatisReflection {
         }
     }
 
-    public static void write(Field field, Object owner, Object value) {
+    public static void write(Field field, Object owner, @Nullable Object value) {
         try {
             field.set(owner, value);
         } catch (IllegalAccessException e) {

@@ -130,6 +130,28 @@ class VoterAdmissionTest {
         CompletableFuture.allOf(all.toArray(CompletableFuture[]::new)).join();
     }
 
+    @Test
+    void theFirstQuestionOfALateVoterEndsThePauseOfAWaitingOne() throws Exception {
+        VoterAdmission early = start(1);
+        VoterAdmission other = start(2);
+        var admitted = new FutureTask<>(() -> {
+            early.await(TimeUnit.HOURS.toMillis(1));
+            return true;
+        });
+        Thread thread = new Thread(admitted);
+        thread.start();
+        try {
+            await().until(() -> early.waits().contains("c:3")
+                    && !early.waits().contains("b:2")
+                    && thread.getState() == Thread.State.TIMED_WAITING);
+            CompletableFuture.allOf(awaiting(start(3)), awaiting(other)).join();
+            assertThat(admitted.get(30, TimeUnit.SECONDS)).isTrue();
+        } finally {
+            thread.interrupt();
+            thread.join();
+        }
+    }
+
     private static void assertRefused(VoterAdmission voter, String why) {
         assertThatThrownBy(() -> voter.await(5))
                 .isInstanceOf(MusterException.class)

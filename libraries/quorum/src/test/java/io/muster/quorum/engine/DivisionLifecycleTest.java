@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.muster.quorum.engine.QuorumHarness.Node;
+import java.lang.management.ManagementFactory;
 import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -33,6 +34,14 @@ class DivisionLifecycleTest {
             } finally {
                 state.set(LifeCycle.State.RUNNING);
             }
+        }
+    }
+
+    @Test
+    void aVoterRegistersNoMBean() throws Exception {
+        try (var quorum = new QuorumHarness(dir, 1, settings -> settings)) {
+            var unused = quorum.startAndElect();
+            assertThat(ManagementFactory.getPlatformMBeanServer().getDomains()).doesNotContain("Ratis");
         }
     }
 
