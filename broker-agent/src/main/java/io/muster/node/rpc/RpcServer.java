@@ -264,6 +264,10 @@ public final class RpcServer implements AutoCloseable {
 
     private void stopServer() {
         server.shutdownNow();
+        // A call that arrives during gRPC's close keeps its connection open, so this goes past gRPC's handler.
+        connections.stream()
+                .filter(Channel::isRegistered)
+                .forEach(connection -> connection.eventLoop().execute(() -> closeSocket(connection)));
         try {
             if (!server.awaitTermination(CLOSE_MS_MAX, TimeUnit.MILLISECONDS)) {
                 LOG.info("The gRPC port {} is closed; some calls are still in progress", server.getPort());
@@ -271,5 +275,9 @@ public final class RpcServer implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    private static void closeSocket(Channel connection) {
+        connection.unsafe().close(connection.voidPromise());
     }
 }

@@ -16,6 +16,7 @@ import java.util.function.BiConsumer;
 public final class ControllerThreads implements AutoCloseable {
     private static final SafeLogger LOG = SafeLogger.of(ControllerThreads.class);
     private static final long RESIGN_TIMEOUT_MS = 3000;
+    private static final long COMMIT_TIMEOUT_MS = 200;
 
     /** A missed wake-up delays a decision by no more than this. */
     private static final long ACTIVE_SLEEP_NS_MAX = 250_000_000;
@@ -79,6 +80,7 @@ public final class ControllerThreads implements AutoCloseable {
     public void close() {
         if (runtime.isActive()) {
             try {
+                awaitCommit();
                 log.resign().toCompletableFuture().get(RESIGN_TIMEOUT_MS, TimeUnit.MILLISECONDS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
@@ -89,5 +91,14 @@ public final class ControllerThreads implements AutoCloseable {
         runtime.onNotLeading("it is closing");
         loop.close();
         livenessLoop.close();
+    }
+
+    /** The successor is the follower with the longest log. After one more commit, that is not one that has just gone silent. */
+    private void awaitCommit() throws InterruptedException {
+        try {
+            runtime.confirm().toCompletableFuture().get(COMMIT_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.debug("Nothing was committed before the transfer of the leadership: {}", e.toString());
+        }
     }
 }

@@ -7,11 +7,8 @@ import static io.muster.quorum.wire.RatisReflection.part;
 import static io.muster.quorum.wire.RatisReflection.read;
 import static io.muster.quorum.wire.RatisReflection.type;
 
-import io.muster.task.SharedThreads;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.MemoizedSupplier;
 
@@ -20,8 +17,6 @@ import org.apache.ratis.util.MemoizedSupplier;
  * after a failure it neither applies an entry nor ends. Thread-safe.
  */
 final class UpdaterStop {
-    private static final long CHECK_MS = 50;
-
     private final Class<?> updaterType = type("StateMachineUpdater");
     private final Field state = field(updaterType, "state");
     private final Method stop = method(updaterType, "stop");
@@ -31,19 +26,9 @@ final class UpdaterStop {
         this.updater = (MemoizedSupplier<?>) part(part(division, "state"), "stateMachineUpdater");
     }
 
-    /** Checks the updater in the background until {@code closed} is released. */
-    void watchUntil(CountDownLatch closed) {
-        SharedThreads.BLOCKING.execute(() -> {
-            try {
-                while (!closed.await(CHECK_MS, TimeUnit.MILLISECONDS)) {
-                    if (updater.isInitialized()
-                            && String.valueOf(read(state, updater.get())).equals("EXCEPTION")) {
-                        call(stop, updater.get());
-                    }
-                }
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        });
+    void stopIfFailed() {
+        if (updater.isInitialized() && String.valueOf(read(state, updater.get())).equals("EXCEPTION")) {
+            call(stop, updater.get());
+        }
     }
 }

@@ -16,7 +16,9 @@ import io.muster.security.TransportSecurity;
 import io.muster.task.SharedThreads;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
@@ -27,7 +29,6 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The Ratis server of one voter, with Muster's guards in front of its listener and Muster's state machine behind its
@@ -35,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class VoterServer implements AutoCloseable {
     private static final SafeLogger LOG = SafeLogger.of(VoterServer.class);
+    private static final long CLOSE_AID_INTERVAL_MS = 2;
 
     private final RaftServer server;
     private final RaftLoops loops;
@@ -44,7 +46,8 @@ final class VoterServer implements AutoCloseable {
     private final MembershipRules rules;
     private final OwnProgress own;
     private final QuorumGuard guard;
-    private volatile @Nullable UpdaterStop updaterStop;
+    /** What Ratis needs, again and again, to finish its close promptly. */
+    private final List<Runnable> closeAids = new CopyOnWriteArrayList<>();
 
     private VoterServer(
             RaftServer server,
@@ -128,11 +131,15 @@ final class VoterServer implements AutoCloseable {
 
     /** Starts taking part in the quorum. */
     RaftServer.Division start() throws IOException {
-        new PeerChannels(server.getServerRpc()).useAddressCache();
+        var channels = new PeerChannels(server.getServerRpc());
+        channels.useAddressCache();
+        closeAids.add(channels::cancelAll);
+        closeAids.add(loops::closeAccepted);
         RaftServer.Division division = server.getDivision(groupId);
-        updaterStop = new UpdaterStop(division);
+        closeAids.add(new UpdaterStop(division)::stopIfFailed);
         rules.attach(division, own);
         server.start();
+        closeAids.add(new LogWorkerStop(division)::wakeIfStopping);
         members.follow(division);
         rules.start();
         return division;
@@ -155,10 +162,8 @@ final class VoterServer implements AutoCloseable {
         guard.closing();
         endRedialling.run();
         var closed = new CountDownLatch(1);
-        UpdaterStop updater = updaterStop;
-        if (updater != null) {
-            updater.watchUntil(closed);
-        }
+        closeAids.forEach(Runnable::run);
+        SharedThreads.BLOCKING.execute(() -> aidUntil(closed));
         try {
             server.close();
         } catch (IOException | RuntimeException e) {
@@ -166,6 +171,16 @@ final class VoterServer implements AutoCloseable {
         } finally {
             closed.countDown();
             var unused = loops.shutdownGracefully(); // Ratis does that only if it has started
+        }
+    }
+
+    private void aidUntil(CountDownLatch closed) {
+        try {
+            while (!closed.await(CLOSE_AID_INTERVAL_MS, TimeUnit.MILLISECONDS)) {
+                closeAids.forEach(Runnable::run);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 }

@@ -1,8 +1,13 @@
 package io.muster.quorum.leadership;
 
+import static io.muster.quorum.wire.RatisReflection.field;
+import static io.muster.quorum.wire.RatisReflection.read;
+
 import io.muster.logging.SafeLogger;
 import io.muster.task.Threads;
+import java.io.Closeable;
 import java.io.IOException;
+import java.util.Iterator;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -22,8 +27,9 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.thirdparty.com.google.common.base.Throwables;
-import org.apache.ratis.thirdparty.com.google.common.collect.Iterables;
+import org.apache.ratis.thirdparty.com.google.common.collect.Iterators;
 import org.apache.ratis.thirdparty.com.google.common.util.concurrent.Uninterruptibles;
+import org.apache.ratis.util.IOUtils;
 import org.apache.ratis.util.Timestamp;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +56,9 @@ final class LeaderAppender extends GrpcLogAppender {
     private volatile @Nullable Timestamp awaitsEntrySince;
 
     private @Nullable Timestamp seemsLostSince;
+    /** Ratis's iterator over the chunks of a snapshot. Used only by the sender. */
+    private @Nullable Iterator<?> lastTransfer;
+
     private volatile @Nullable Thread sender;
 
     /** Ratis's own heartbeat trigger is cleared outside the lock, so it misses the failure of the second of two streams. */
@@ -98,6 +107,7 @@ final class LeaderAppender extends GrpcLogAppender {
             throw e;
         } finally {
             staging.remove(this);
+            closeSnapshotFile();
         }
     }
 
@@ -140,11 +150,23 @@ final class LeaderAppender extends GrpcLogAppender {
     @Override
     public Iterable<InstallSnapshotRequestProto> newInstallSnapshotRequests(String requestId, SnapshotInfo snapshot) {
         LogEntryProto voters = committedVoters.get().orElseThrow();
-        return Iterables.transform(
-                super.newInstallSnapshotRequests(requestId, snapshot),
+        Iterator<InstallSnapshotRequestProto> chunks =
+                super.newInstallSnapshotRequests(requestId, snapshot).iterator();
+        lastTransfer = chunks;
+        return () -> Iterators.transform(
+                chunks,
                 chunk -> chunk.toBuilder()
                         .setLastRaftConfigurationLogEntryProto(voters)
                         .build());
+    }
+
+    /** Ratis closes the file only after its last chunk. */
+    private void closeSnapshotFile() {
+        Iterator<?> chunks = lastTransfer;
+        lastTransfer = null;
+        if (chunks != null && read(field(chunks.getClass(), "current"), chunks) instanceof Closeable file) {
+            IOUtils.cleanup(null, file);
+        }
     }
 
     /** Ratis has no hook for a failed stream, but only its reset calls this on another thread. The retry policy still applies. */
@@ -176,6 +198,7 @@ final class LeaderAppender extends GrpcLogAppender {
     @Override
     public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
             throws RaftLogIOException {
+        closeSnapshotFile(); // a heartbeat follows each transfer
         rewindToUnacknowledgedEntry();
         // With too many unacknowledged entries, Ratis would answer every reply with another heartbeat.
         if (heartbeat && hasPendingDataRequests() && getHeartbeatWaitTimeMs() > 0) {

@@ -2,6 +2,7 @@ package io.muster.quorum.wire;
 
 import static io.muster.quorum.wire.RatisReflection.field;
 import static io.muster.quorum.wire.RatisReflection.part;
+import static io.muster.quorum.wire.RatisReflection.read;
 import static io.muster.quorum.wire.RatisReflection.write;
 
 import java.io.IOException;
@@ -63,6 +64,17 @@ public final class PeerChannels {
         } finally {
             if (!wasInterrupted) {
                 var unused = Thread.interrupted();
+            }
+        }
+    }
+
+    /** Fails the calls on all present channels, and any later call on them. Ratis's close waits 3 s for each channel with an open call. */
+    public void cancelAll() {
+        for (Object entry : entries.values()) {
+            Object client = read(field(entry.getClass(), "proxy"), entry);
+            if (client != null) {
+                ((ManagedChannel) part(client, "channel")).shutdownNow();
+                ((ManagedChannel) part(client, "hbChannel")).shutdownNow();
             }
         }
     }

@@ -15,6 +15,8 @@ import org.apache.ratis.thirdparty.io.netty.buffer.ByteBufAllocator;
 import org.apache.ratis.thirdparty.io.netty.buffer.PooledByteBufAllocator;
 import org.apache.ratis.thirdparty.io.netty.channel.Channel;
 import org.apache.ratis.thirdparty.io.netty.channel.EventLoop;
+import org.apache.ratis.thirdparty.io.netty.channel.group.ChannelGroup;
+import org.apache.ratis.thirdparty.io.netty.channel.group.DefaultChannelGroup;
 import org.apache.ratis.thirdparty.io.netty.channel.nio.NioEventLoopGroup;
 import org.apache.ratis.thirdparty.io.netty.channel.socket.nio.NioServerSocketChannel;
 import org.apache.ratis.thirdparty.io.netty.util.concurrent.Future;
@@ -32,6 +34,8 @@ public final class RaftLoops extends NioEventLoopGroup {
     private static final long LINGER_MS = 1_000;
 
     private static final ByteBufAllocator ALLOCATOR = new Allocator();
+
+    private final ChannelGroup accepted = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
 
     public RaftLoops() {
         super(THREADS, Threads.numberedDaemons("muster-raft-io-"));
@@ -66,9 +70,20 @@ public final class RaftLoops extends NioEventLoopGroup {
         return (EventLoop) RatisReflection.proxy(EventLoop.class, (proxy, method, args) -> {
             if (method.getName().equals("register") && args[0] instanceof Channel channel) {
                 channel.config().setAllocator(ALLOCATOR);
+                if (channel.parent() != null) {
+                    accepted.add(channel);
+                }
             }
             return RatisReflection.forward(method, loop, args);
         });
+    }
+
+    /** Closes the sockets that the listener has accepted. Ratis's close would wait for a call that arrives meanwhile, without a limit. */
+    public void closeAccepted() {
+        accepted.stream()
+                .filter(Channel::isRegistered)
+                .forEach(channel ->
+                        channel.eventLoop().execute(() -> channel.unsafe().close(channel.voidPromise())));
     }
 
     /** Ends the threads a little later. The result is complete at once, so that Ratis does not wait for that. Idempotent. */

@@ -1,0 +1,126 @@
+package io.muster.quorum.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.muster.metadata.log.AppendOutcome;
+import io.muster.metadata.log.VoterSeat;
+import io.muster.quorum.engine.QuorumHarness.Node;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+
+/** What a voter's close does not wait for, as Ratis logs it, and what it does not leave open. */
+@Tag("quorum")
+class VoterCloseTest {
+    @TempDir
+    Path dir;
+
+    @Test
+    void itDoesNotWaitForTheStreamsToASilentFollower() throws Exception {
+        try (var quorum = new QuorumHarness(dir, 3, QuorumHarness.PATIENT)) {
+            List<Relay> relays = List.of(quorum.relayTo(1), quorum.relayTo(2), quorum.relayTo(3));
+            Node leader = quorum.startAndElect();
+            QuorumHarness.appendMany(leader, 3);
+            relays.forEach(Relay::cut);
+
+            assertThat(logged("grpc.GrpcUtil", leader.log::close)).noneMatch(line -> line.contains("Timed out"));
+        }
+    }
+
+    @Test
+    void itWakesTheLogWorker() throws Exception {
+        try (var quorum = new QuorumHarness(dir, 1, QuorumHarness.PATIENT)) {
+            Node leader = quorum.startAndElect();
+            QuorumHarness.appendMany(leader, 3);
+
+            assertThat(logged("server.raftlog.segmented.SegmentedRaftLogWorker", leader.log::close))
+                    .anyMatch(line -> line.contains("was interrupted, exiting. There are 0 tasks"));
+            quorum.stop(1);
+            quorum.start(1);
+            quorum.awaitOffset(3);
+        }
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aSnapshotIsClosedWhenItsTransferFails() throws Exception {
+        try (var quorum = new QuorumHarness(dir, 1, QuorumHarness.PATIENT)) {
+            Node leader = quorum.startAndElect();
+            QuorumHarness.appendMany(leader, 1);
+            Random random = new Random(1);
+            for (int i = 0; i < 4; i++) {
+                byte[] noise = new byte[600_000];
+                random.nextBytes(noise);
+                var large = QuorumHarness.request("r" + i, Base64.getEncoder().encodeToString(noise));
+                assertThat(QuorumHarness.outcome(QuorumHarness.append(leader, large)))
+                        .isEqualTo(AppendOutcome.COMMITTED);
+            }
+            leader.log.takeSnapshot().toCompletableFuture().get();
+            Node added = quorum.startNewcomer(2);
+            int port = QuorumHarness.freePort();
+            try (var relay = new Relay(port, added.log.division().getRaftServer().getServerRpc().getInetSocketAddress().getPort())) {
+                relay.limit(100_000);
+                var change = leader.log.changeVoters(
+                        leader.log.seats(),
+                        List.of(
+                                leader.log.seats().get(0),
+                                new VoterSeat(added.log.raftId(), 2, "127.0.0.1:" + port)));
+                await().atMost(QuorumHarness.PATIENCE)
+                        .until(() -> openSnapshots(quorum) > 0 || change.toCompletableFuture().isDone());
+                assertThat(change).isNotDone();
+            }
+
+            await().atMost(QuorumHarness.PATIENCE).until(() -> openSnapshots(quorum) == 0);
+        }
+    }
+
+    private static long openSnapshots(QuorumHarness quorum) throws IOException {
+        Path own = quorum.directory(1).toRealPath();
+        try (Stream<Path> descriptors = Files.list(Path.of("/proc/self/fd"))) {
+            return descriptors
+                    .map(VoterCloseTest::target)
+                    .filter(file ->
+                            file.startsWith(own) && String.valueOf(file.getFileName()).startsWith("snapshot"))
+                    .count();
+        }
+    }
+
+    private static Path target(Path descriptor) {
+        try {
+            return Files.readSymbolicLink(descriptor);
+        } catch (IOException closedMeanwhile) {
+            return descriptor;
+        }
+    }
+
+    private static List<String> logged(String ratisClass, Runnable action) {
+        Logger logger = (Logger) LoggerFactory.getLogger("org.apache.ratis." + ratisClass);
+        Level before = logger.getLevel();
+        var events = new ListAppender<ILoggingEvent>();
+        events.start();
+        logger.addAppender(events);
+        logger.setLevel(Level.INFO);
+        try {
+            action.run();
+        } finally {
+            logger.setLevel(before);
+            logger.detachAppender(events);
+        }
+        return events.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
+    }
+}
