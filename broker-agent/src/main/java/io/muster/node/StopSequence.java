@@ -94,6 +94,7 @@ record StopSequence(
     private void abortComponents() {
         closeWithTimeout(() -> {
             if (voter != null) {
+                voter.awaitOwnBrokerFenced(config.nodeId());
                 voter.abort();
             }
             resources.closeAll();

@@ -9,6 +9,7 @@ import io.muster.client.transport.StreamFailure;
 import io.muster.rpc.v1.SessionDown;
 import io.muster.rpc.v1.SessionServiceGrpc;
 import io.muster.rpc.v1.SessionUp;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,9 @@ public final class SessionClient implements AutoCloseable {
     private final Channels channels;
     private final Events events;
     private final Map<Long, Stream> streams = new HashMap<>();
+
+    /** The channel on which a farewell was sent. */
+    private volatile @Nullable ManagedChannel departing;
 
     public SessionClient(Channels channels, Events events) {
         this.channels = channels;
@@ -68,6 +72,9 @@ public final class SessionClient implements AutoCloseable {
         Stream open = streams.get(stream);
         if (open != null) {
             open.send(message);
+            if (message.hasFarewell()) {
+                departing = open.channel;
+            }
         }
     }
 
@@ -83,6 +90,17 @@ public final class SessionClient implements AutoCloseable {
     @Override
     public synchronized void close() {
         List.copyOf(streams.keySet()).forEach(this::disconnect);
+    }
+
+    /**
+     * If a farewell was sent, waits until the other side has ended that stream too, and so has read it. gRPC discards the unread
+     * messages of a connection that closes, as it does when this process exits.
+     */
+    public void awaitFarewellRead(Duration timeout) throws InterruptedException {
+        ManagedChannel channel = departing;
+        if (channel != null) {
+            channel.awaitTermination(timeout.toNanos(), TimeUnit.NANOSECONDS);
+        }
     }
 
     private final class Stream implements ClientResponseObserver<SessionUp, SessionDown> {

@@ -65,6 +65,9 @@ public final class Agent implements AutoCloseable {
     /** Pause between two checks of the guards of an agent that failed; nanoseconds. */
     private static final long LOOK_NS = 2_000_000L;
 
+    /** How long a controller may take to read the farewell. */
+    private static final Duration FAREWELL_TIMEOUT = Duration.ofMillis(500);
+
     /** One for all agents, because it reads a file several times a second. */
     private static final SuspendAwareClock CLOCK =
             new SuspendAwareClock(System::nanoTime, System::currentTimeMillis, new BootTime());
@@ -439,6 +442,11 @@ public final class Agent implements AutoCloseable {
             quit();
         }
         awaitHarmless();
+        try {
+            session.awaitFarewellRead(FAREWELL_TIMEOUT);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /** Waits until the lease has expired, at most. */

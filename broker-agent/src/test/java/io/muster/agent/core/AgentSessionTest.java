@@ -371,4 +371,29 @@ class AgentSessionTest {
         assertThat(rig.core.state()).isEqualTo(AgentState.LAPSED);
         assertThat(rig.generations).containsExactly(3L);
     }
+
+    @Test
+    void aLeavingBrokerThatIsBetweenTwoSessionsStaysForItsFarewell() {
+        rig.leading(2, ME);
+        rig.core.leave(rig.nowNs);
+        rig.core.disconnected(rig.stream, "the controller has changed", rig.nowNs);
+        rig.returnAll();
+        assertThat(rig.core.state()).isEqualTo(AgentState.RELEASING);
+
+        rig.pass(300);
+        rig.core.connected(rig.stream, rig.nowNs);
+        rig.registered(rig.core.brokerEpoch());
+        assertThat(rig.core.isOver(rig.nowNs)).isTrue();
+        assertThat(rig.sent).last().matches(SessionUp::hasFarewell);
+    }
+
+    @Test
+    void itWaitsForThatSessionOnlyWhileItHasALease() {
+        rig.leading(2, ME);
+        rig.core.leave(rig.nowNs);
+        rig.core.disconnected(rig.stream, "the quorum is gone", rig.nowNs);
+        rig.returnAll();
+        rig.pass(rig.core.leaseNs() / 1_000_000);
+        assertThat(rig.core.state()).isEqualTo(AgentState.STOPPED);
+    }
 }

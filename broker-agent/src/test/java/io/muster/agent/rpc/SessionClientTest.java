@@ -6,12 +6,15 @@ import static org.awaitility.Awaitility.await;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.muster.agent.script.Voters;
+import io.muster.rpc.v1.Farewell;
 import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.Registered;
 import io.muster.rpc.v1.SessionDown;
 import io.muster.rpc.v1.SessionServiceGrpc;
 import io.muster.rpc.v1.SessionUp;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -131,5 +134,27 @@ class SessionClientTest {
         client.send(2, heartbeat(2));
         awaitEvent("received 2");
         assertThat(heard).contains("sequence 2").doesNotContain("sequence 1");
+    }
+
+    @Test
+    void aFarewellIsAwaitedUntilTheControllerHasEndedTheStream() throws InterruptedException {
+        voters.start("a:1", new Controller());
+        client.connect(1, "a:1");
+        awaitEvent("connected 1");
+        client.send(
+                1,
+                SessionUp.newBuilder()
+                        .setFarewell(Farewell.getDefaultInstance())
+                        .build());
+        Thread closing = Thread.currentThread();
+        CompletableFuture<Void> ended = CompletableFuture.runAsync(() -> {
+            await().until(() -> closing.getState() == Thread.State.TIMED_WAITING);
+            client.disconnect(1);
+        });
+
+        client.awaitFarewellRead(Duration.ofMinutes(1));
+
+        assertThat(heard).containsExactly("sequence 0", "half-closed");
+        ended.join();
     }
 }

@@ -1,5 +1,6 @@
 package io.muster.controller.loop;
 
+import io.muster.controller.decide.Command;
 import io.muster.controller.decide.handover.LeaseOver;
 import io.muster.controller.decide.membership.FenceBroker;
 import java.util.ArrayDeque;
@@ -31,9 +32,9 @@ final class CommandQueue {
         this.max = max;
     }
 
-    /** Takes a place for a caller's command; false if there is none. */
-    boolean enter() {
-        if (entered.incrementAndGet() > max) {
+    /** Takes a place for a caller's command; false if there is none. A fence always gets one, because a farewell is not repeated. */
+    boolean enter(Command<?> command) {
+        if (entered.incrementAndGet() > max && !(command instanceof FenceBroker)) {
             entered.decrementAndGet();
             return false;
         }

@@ -119,7 +119,7 @@ public final class DecisionLoop implements Submitter, DutyQueue {
     /** From any thread; decided at a later {@link #poll}. */
     @Override
     public <R> CompletionStage<R> submit(Command<R> command) {
-        if (!queue.enter()) {
+        if (!queue.enter(command)) {
             return CompletableFuture.failedStage(overloaded());
         }
         PendingCommand<R> pending = new PendingCommand<>(command, nanoClock.getAsLong(), false);
@@ -130,7 +130,7 @@ public final class DecisionLoop implements Submitter, DutyQueue {
     @Override
     public <R> CompletionStage<R> submit(Command<R> command, long nowNs) {
         PendingCommand<R> pending = new PendingCommand<>(command, nowNs, false);
-        if (queue.enter()) {
+        if (queue.enter(command)) {
             accept(pending);
         } else {
             fail(pending, overloaded());

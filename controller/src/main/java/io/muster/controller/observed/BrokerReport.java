@@ -27,6 +27,7 @@ public record BrokerReport(
         OptionalLong leaseLostNs,
         @Nullable BrokerVitals vitals,
         BrokerPace pace,
+        ReleaseRate releases,
         BrokerConditions conditions,
         ReplicaProgress progress,
         RolloutReport rollout) {
@@ -42,6 +43,7 @@ public record BrokerReport(
                 OptionalLong.empty(),
                 null,
                 BrokerPace.getDefaultInstance(),
+                new ReleaseRate(nowNs, 0, 0),
                 BrokerConditions.NONE,
                 ReplicaProgress.NONE,
                 RolloutReport.NONE);
@@ -60,6 +62,7 @@ public record BrokerReport(
                 heartbeat.hasStatus() ? lostNs : leaseLostNs,
                 update.hasVitals() ? update.getVitals() : vitals,
                 update.hasPace() ? update.getPace() : pace,
+                releases.plus(heartbeat.getReleasedCount(), nowNs),
                 conditions.with(update.getReplicasList(), nowNs),
                 progress.with(heartbeat, nowNs),
                 rollout.with(heartbeat));

@@ -106,6 +106,11 @@ public final class Observation implements Evidence {
     }
 
     @Override
+    public int recentReleases(int id) {
+        return broker(id).report().releases().recent(nowNs);
+    }
+
+    @Override
     public boolean isSlowToRelease(PartitionState partition) {
         return releasingMs(partition) >= SLOW_RELEASE_MS;
     }

@@ -52,6 +52,11 @@ public interface Evidence {
         return BrokerPace.getDefaultInstance();
     }
 
+    /** How many releases the broker has acknowledged in the last few tens of milliseconds. */
+    default int recentReleases(int broker) {
+        return 0;
+    }
+
     /** True if the former leader has been releasing the partition for over a second. */
     default boolean isSlowToRelease(PartitionState partition) {
         return false;

@@ -20,15 +20,15 @@ class CommandQueueTest {
 
     @Test
     void aCallerCountsOnceFromItsWayToTheLoopUntilItsTurn() {
-        assertThat(queue.enter()).isTrue();
-        assertThat(queue.enter()).isTrue();
-        assertThat(queue.enter()).as("both are on their way").isFalse();
+        assertThat(queue.enter(new Note("any"))).isTrue();
+        assertThat(queue.enter(new Note("any"))).isTrue();
+        assertThat(queue.enter(new Note("any"))).as("both are on their way").isFalse();
         queue.add(command(false));
         queue.add(command(false));
-        assertThat(queue.enter()).as("both wait in the loop").isFalse();
+        assertThat(queue.enter(new Note("any"))).as("both wait in the loop").isFalse();
         assertThat(queue.size()).isEqualTo(2);
         queue.next();
-        assertThat(queue.enter()).isTrue();
+        assertThat(queue.enter(new Note("any"))).isTrue();
         queue.leave();
         assertThat(queue.size()).isEqualTo(1);
     }
@@ -39,7 +39,7 @@ class CommandQueueTest {
         PendingCommand<Long> duty = command(false);
         PendingCommand<Long> rest = command(false);
         PendingCommand<Long> another = command(false);
-        queue.enter();
+        queue.enter(new Note("any"));
         queue.add(caller);
         queue.addUrgent(duty);
         queue.addRest(rest);

@@ -100,20 +100,16 @@ public final class Departure {
      */
     public boolean handOver() {
         transitions.brokers().versions().setStopping(transitions.brokers().indexOf(broker));
-        int room = handOversAtOnce(image.work(broker).leaders()) - releasing();
-        boolean busy = false;
+        int room = room();
         PrimitiveIterator.OfInt slots = image.work(broker).iterator();
-        while (slots.hasNext()) {
+        while (room > 0 && slots.hasNext() && !transitions.isFull()) {
             int slot = slots.nextInt();
-            PartitionState before = image.partitionAt(slot);
-            busy |= before.releasing() == broker || before.leader() == broker;
-            PartitionState now = transitions.now(slot);
-            if (now.leader() == broker && room > 0 && !transitions.isFull()) {
-                startHandOver(now);
+            if (leads(slot)) {
+                startHandOver(transitions.now(slot));
                 room -= takesThread(transitions.now(slot)) ? 1 : 0;
             }
         }
-        return busy;
+        return !image.hasNothing(broker);
     }
 
     /**
@@ -121,12 +117,13 @@ public final class Departure {
      * another broker can lead, or has something to release.
      */
     public boolean handOverWhatOthersCanLead() {
-        int room = handOversAtOnce(image.work(broker).leaders()) - releasing();
+        int room = room();
         boolean busy = image.work(broker).releasingCount() > 0;
         PrimitiveIterator.OfInt slots = image.work(broker).iterator();
-        while (slots.hasNext()) {
-            PartitionState now = transitions.now(slots.nextInt());
-            if (now.leader() == broker && elections.hasSuccessor(now)) {
+        while (slots.hasNext() && (!busy || (room > 0 && !transitions.isFull()))) {
+            int slot = slots.nextInt();
+            if (leads(slot) && elections.hasSuccessor(transitions.now(slot))) {
+                PartitionState now = transitions.now(slot);
                 busy = true;
                 // A move can take long, so it is awaited only if it brings the successor.
                 boolean waits = now.isMoving() && elections.elect(Election.PLANNED, now, broker) == PartitionState.NONE;
@@ -137,6 +134,18 @@ public final class Departure {
             }
         }
         return busy;
+    }
+
+    /** Reads the image first, because that is cheaper: this decision gives the broker nothing. */
+    private boolean leads(int slot) {
+        return image.partitionAt(slot).leader() == broker
+                && transitions.now(slot).leader() == broker;
+    }
+
+    /** How many more releases may begin. A fast application gets as many at once as it has just completed. */
+    private int room() {
+        int atOnce = handOversAtOnce(image.work(broker).leaders());
+        return Math.max(atOnce, transitions.evidence().recentReleases(broker)) - releasing();
     }
 
     private int releasing() {

@@ -159,7 +159,8 @@ public final class SessionService extends SessionServiceGrpc.SessionServiceImplB
         @Override
         public void send(SessionDown message) {
             synchronized (down) {
-                boolean mayWait = message.getMessageCase() != SessionDown.MessageCase.RENEWAL;
+                // The next renewal replaces a dropped one, but does not repeat the controller's failures.
+                boolean mayWait = !message.hasRenewal() || message.getRenewal().hasControllerFailures();
                 if (!ended && !Replies.isCancelled(down) && (mayWait || isReady())) {
                     down.onNext(message);
                 }

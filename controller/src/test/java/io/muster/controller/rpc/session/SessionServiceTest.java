@@ -3,6 +3,7 @@ package io.muster.controller.rpc.session;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.muster.controller.Rig;
 import io.muster.controller.rpc.LocalVoter;
@@ -137,5 +138,67 @@ class SessionServiceTest {
                         .setWantsUnfenced(true)
                         .setAppliedOffset(voter.rig.log.image().nextOffset()))
                 .build();
+    }
+
+    @Test
+    void aStreamThatIsNotReadDropsOnlyRenewalsThatAreRepeated() {
+        try (Rig rig = new Rig().lead()) {
+            StreamObserver<SessionUp> up =
+                    new SessionService(rig.controller, () -> rig.nowNs, register -> {}).session(new Unread());
+            up.onNext(register(Rig.CLUSTER));
+            rig.settle();
+            for (int sequence = 1; sequence <= 3; sequence++) {
+                up.onNext(heartbeat(sequence, heard.get(0).getRegistered().getBrokerEpoch()));
+                rig.pass(500);
+            }
+            assertThat(heard)
+                    .filteredOn(SessionDown::hasRenewal)
+                    .singleElement()
+                    .matches(message -> message.getRenewal().hasControllerFailures());
+        }
+    }
+
+    private final class Unread extends ServerCallStreamObserver<SessionDown> {
+        @Override
+        public boolean isReady() {
+            return false;
+        }
+
+        @Override
+        public boolean isCancelled() {
+            return false;
+        }
+
+        @Override
+        public void onNext(SessionDown message) {
+            heard.add(message);
+        }
+
+        @Override
+        public void onError(Throwable cause) {}
+
+        @Override
+        public void onCompleted() {}
+
+        @Override
+        public void setOnCancelHandler(Runnable handler) {}
+
+        @Override
+        public void setOnReadyHandler(Runnable handler) {}
+
+        @Override
+        public void setCompression(String compression) {}
+
+        @Override
+        public void setMessageCompression(boolean isOn) {}
+
+        @Override
+        public void disableAutoRequest() {}
+
+        @Override
+        public void disableAutoInboundFlowControl() {}
+
+        @Override
+        public void request(int count) {}
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.muster.MemberState;
 import io.muster.agent.Ownership;
 import io.muster.agent.Workload;
+import io.muster.client.Answers;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -121,5 +122,21 @@ class TestClusterTest {
             assertThatThrownBy(() -> cluster.restart(2)).hasMessageContaining("never started");
             assertThatThrownBy(() -> cluster.join(4, new Orders(4))).hasMessageContaining("the nodes 1 to 3, not 4");
         }
+    }
+
+    @MusterTest(nodes = 3)
+    void theWorkOfAKilledControllerWaitsForNoTimeout(TestCluster cluster) {
+        cluster.joinAll(Orders::new);
+        cluster.create("orders", 3, 2);
+        int killed = cluster.controller();
+        cluster.kill(killed);
+
+        for (int partition = 0; partition < 3; partition++) {
+            assertThat(cluster.leaderOf("orders", partition)).isNotEqualTo(killed);
+        }
+        assertThat(Answers.await(cluster.admin().listBrokers()).getBrokersList())
+                .filteredOn(broker -> broker.getId() == killed)
+                .singleElement()
+                .satisfies(broker -> assertThat(broker.getReason()).startsWith("It released all its partitions"));
     }
 }
