@@ -6,8 +6,10 @@ import io.muster.controller.decide.cluster.TickClock;
 import io.muster.controller.placement.RecentFailures;
 import io.muster.controller.submit.Errors;
 import io.muster.logging.SafeLogger;
+import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.ImageDelta;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.broker.Broker;
 import java.util.function.Supplier;
 
 /** Balances at an interval, and lets the log show the cluster's clock while a delay runs. Not thread-safe. */
@@ -25,7 +27,7 @@ final class BalanceDuty {
     private final BalancePace pace;
     private final MovesInProgress moves = new MovesInProgress();
     private boolean underWay;
-    /** A resource has a new policy, which its partitions follow by balance; whoever ordered it is waiting. */
+    /** A resource has a new policy, or a broker may take work again; whoever ordered that is waiting. */
     private boolean isAwaited;
     /** The last round used up the budget of moves, so there is probably more to do. */
     private boolean hasMore;
@@ -77,13 +79,22 @@ final class BalanceDuty {
         load();
     }
 
-    void follow(ImageDelta delta) {
-        isAwaited |= !delta.altered().isEmpty();
+    void follow(Applied applied) {
+        isAwaited |= !applied.delta().altered().isEmpty()
+                || applied.delta().brokers().stream().anyMatch(BalanceDuty::liftsCordon)
+                || applied.after().operations().open().size()
+                        < applied.before().operations().open().size();
+    }
+
+    private static boolean liftsCordon(ImageDelta.BrokerChange change) {
+        Broker before = change.before();
+        Broker after = change.after();
+        return before != null && after != null && before.isCordoned() && !after.isCordoned();
     }
 
     void run(MetadataImage committed, long nowNs, long clockMs) {
         DutySettings now = settings.get();
-        boolean isDue = isAwaited || nowNs - lastNs >= now.balanceIntervalNs() || goesOn(committed, now, nowNs);
+        boolean isDue = isAwaited || nowNs - lastNs >= now.balanceIntervalNs() || nowNs >= continuesNs(committed, now);
         if (!isDue && isResumed && !underWay && nowNs - lastRoundNs >= handOverPauseNs(committed)) {
             continueHandOvers(now.balance(), nowNs);
         }
@@ -112,10 +123,10 @@ final class BalanceDuty {
      * When very much has to move, the brokers set the pace and not the interval: the next round follows when half of the last one's moves
      * are done. A round reads every partition, so in a large cluster there is a pause in between.
      */
-    private boolean goesOn(MetadataImage committed, DutySettings now, long nowNs) {
-        return hasMore
-                && nowNs - lastNs >= Math.min(now.balanceIntervalNs(), shortestPauseNs(committed))
-                && moves.leavesRoom(committed, now.limits());
+    private long continuesNs(MetadataImage committed, DutySettings now) {
+        return hasMore && !underWay && moves.leavesRoom(committed, now.limits())
+                ? lastNs + shortestPauseNs(committed)
+                : Long.MAX_VALUE;
     }
 
     /** Between two rounds of a duty that reads many partitions. */
@@ -144,6 +155,7 @@ final class BalanceDuty {
             return;
         }
         begin(nowNs);
+        hasMore = false;
         long loadsBefore = loads;
         moves.roundBegins(committed, recent);
         commands.normal(
@@ -151,7 +163,8 @@ final class BalanceDuty {
                 nowNs,
                 changes -> {
                     underWay = false;
-                    hasMore = moves.roundEnded(changes, command.limits());
+                    // Hand-overs may have freed the budget while the round was being committed.
+                    hasMore |= moves.roundEnded(changes, command.limits());
                     if (changes == 0 && loads == loadsBefore) {
                         // It reads every partition: not again until something changes or falls due.
                         balancedOffset = offset;
@@ -187,6 +200,7 @@ final class BalanceDuty {
 
     long nextNs(MetadataImage committed) {
         long nextNs = Math.min(lastNs + settings.get().balanceIntervalNs(), lastTickNs + TICK_NS);
+        nextNs = Math.min(nextNs, continuesNs(committed, settings.get()));
         if (underWay || !(isAwaited || isResumed)) {
             return nextNs;
         }

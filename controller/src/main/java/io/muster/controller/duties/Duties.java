@@ -105,7 +105,7 @@ public final class Duties {
         fencing.follow(applied.delta());
         releases.follow(applied, nowNs);
         recentFailures.follow(applied, nowNs);
-        balance.follow(applied.delta());
+        balance.follow(applied);
         pace.follow(applied.delta(), nowNs);
     }
 

@@ -22,10 +22,11 @@ final class MovesInProgress {
     /** Returns true if a limit may have ended the round, so that there is more to do. */
     boolean roundEnded(int changes, AllocationLimits limits) {
         // Changes beyond the limit are more urgent than the earlier moves, so the next ones do not wait for those.
-        stuck += changes > limits.movesInFlightMax() - earlier ? earlier : 0;
+        int room = limits.movesInFlightMax() - earlier;
+        stuck += changes > Math.max(0, room) ? earlier : 0;
         boolean mayHaveFilledBroker = changes > 0 && earlier + changes >= limits.movesPerBrokerMax();
         nextRoundAt = mayHaveFilledBroker ? earlier + changes / 2 : Integer.MAX_VALUE;
-        return mayHaveFilledBroker || (changes > 0 && changes >= limits.movesInFlightMax() / 2);
+        return mayHaveFilledBroker || changes >= room || (changes > 0 && changes >= limits.movesInFlightMax() / 2);
     }
 
     boolean leavesRoom(MetadataImage image, AllocationLimits limits) {

@@ -38,7 +38,7 @@ final class OperationsDuty {
     }
 
     void run(MetadataImage committed, long nowNs) {
-        if (nextNs(committed) - nowNs > 0 && !goesOn(committed, nowNs)) {
+        if (nextNs(committed) - nowNs > 0) {
             return;
         }
         lastNs = nowNs;
@@ -60,12 +60,8 @@ final class OperationsDuty {
     }
 
     /** A round hands over a few partitions. The brokers set the pace: the next ones follow when half of them are done. */
-    private boolean goesOn(MetadataImage committed, long nowNs) {
-        return !underWay
-                && changes > 0
-                && !committed.operations().open().isEmpty()
-                && nowNs - lastNs >= BalanceDuty.shortestPauseNs(committed)
-                && moves.count(committed) <= changes / 2;
+    private boolean goesOn(MetadataImage committed) {
+        return isResumed || (changes > 0 && moves.count(committed) <= changes / 2);
     }
 
     /** When to look next; never while no operation is open. */
@@ -74,6 +70,6 @@ final class OperationsDuty {
             return Long.MAX_VALUE;
         }
         long intervalNs = settings.get().balanceIntervalNs();
-        return lastNs + (isResumed ? Math.min(intervalNs, BalanceDuty.shortestPauseNs(committed)) : intervalNs);
+        return lastNs + (goesOn(committed) ? Math.min(intervalNs, BalanceDuty.shortestPauseNs(committed)) : intervalNs);
     }
 }

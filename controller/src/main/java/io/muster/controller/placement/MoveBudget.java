@@ -208,6 +208,11 @@ public final class MoveBudget {
         return all;
     }
 
+    /** How many more may begin. */
+    public int room() {
+        return room[priority];
+    }
+
     /** False when nothing more may begin. */
     public boolean hasRoom() {
         return room[priority] > 0;

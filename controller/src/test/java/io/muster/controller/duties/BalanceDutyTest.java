@@ -15,6 +15,8 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class BalanceDutyTest {
     private static final long MS = 1_000_000;
@@ -106,5 +108,46 @@ class BalanceDutyTest {
         assertThat(duty.nextNs(image())).isEqualTo(1000 * MS);
         duty.run(image, 2005 * MS, 2005);
         assertThat(queue.rounds).isEqualTo(1);
+    }
+
+    @Test
+    void theLoopWakesForTheNextRound() {
+        queue.changes = SETTINGS.limits().movesInFlightMax();
+        MetadataImage image = image();
+        duty.run(image, 1000 * MS, 1000);
+        assertThat(duty.nextNs(image)).isEqualTo(1000 * MS + BalanceDuty.shortestPauseNs(image));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 5})
+    void aSmallRoundIsFollowedByTheNextIfEarlierMovesHeldTheRestOfTheBudget(int changes) {
+        Decider cluster = Decider.cluster(3);
+        cluster.create("orders", 300, 2);
+        cluster.settle();
+        cluster.join(Decider.record(4));
+        cluster.run(new Balance(20 - changes, Decider.DELAY_MS));
+        settings = DutySettings.of(Settings.DEFAULTS.with(ControllerKeys.MOVES_IN_FLIGHT_MAX, 20));
+        queue.changes = changes;
+        duty.run(cluster.image(), 1000 * MS, 1000);
+        assertThat(duty.nextNs(cluster.image())).as("while they run").isEqualTo(2000 * MS);
+
+        cluster.settle();
+        duty.run(cluster.image(), 1100 * MS, 1100);
+        assertThat(queue.rounds).isEqualTo(2);
+    }
+
+    @Test
+    void budgetThatIsFreedDuringASmallRoundIsUsed() {
+        MetadataImage image = image();
+        queue.changes = 36;
+        queue.duringRound = duty::hasMore;
+        duty.run(image, 1000 * MS, 1000);
+        queue.duringRound = () -> {};
+        for (long now = 1005; now < 1500; now += 5) {
+            duty.run(image, now * MS, now);
+        }
+        assertThat(queue.submitted)
+                .filteredOn(round -> round instanceof Balance balance && balance.throttle().startsMoves())
+                .hasSize(2);
     }
 }

@@ -2,6 +2,8 @@ package io.muster.controller.duties;
 
 import io.muster.controller.decide.Command;
 import io.muster.controller.decide.membership.FenceBroker;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -10,6 +12,8 @@ final class CountingQueue implements DutyQueue {
     private final Class<? extends Command<Integer>> counted;
     int rounds;
     int changes;
+    Runnable duringRound = () -> {};
+    final List<Command<?>> submitted = new ArrayList<>();
 
     CountingQueue(Class<? extends Command<Integer>> counted) {
         this.counted = counted;
@@ -30,6 +34,8 @@ final class CountingQueue implements DutyQueue {
     public <R> CompletionStage<R> submit(Command<R> command, long nowNs) {
         if (counted.isInstance(command)) {
             rounds++;
+            submitted.add(command);
+            duringRound.run();
             return (CompletionStage<R>) CompletableFuture.completedFuture(changes);
         }
         return new CompletableFuture<>();

@@ -62,4 +62,12 @@ class OperationsDutyTest {
         queue.changes = 16;
         assertThat(roundsWithin(2000)).isZero();
     }
+
+    @Test
+    void theLoopWakesForTheNextHandOvers() {
+        maintenance();
+        queue.changes = 16;
+        duty.run(decider.image(), 0);
+        assertThat(duty.nextNs(decider.image())).isEqualTo(BalanceDuty.shortestPauseNs(decider.image()));
+    }
 }

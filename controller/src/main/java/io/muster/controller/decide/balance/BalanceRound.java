@@ -104,6 +104,8 @@ final class BalanceRound implements ClusterPlan.Proposals {
         if (surplus.drop() && !transitions.isFull() && !context.hold().isActive()) {
             if (throttle.startsMoves()) {
                 meetAllNeeds();
+            } else if (isMostlyHeldByHandOvers()) {
+                transitions.evidence().owners().awaitBudget();
             } else {
                 returnFromLeaving();
                 withinThrottle(this::returnToPreferred);
@@ -114,6 +116,15 @@ final class BalanceRound implements ClusterPlan.Proposals {
             transitions.evidence().owners().awaitBudget();
         }
         return !transitions.isFull();
+    }
+
+    /** Refilling each place as soon as it is free would cost two commits for every few hand-overs. */
+    private boolean isMostlyHeldByHandOvers() {
+        int held = transitions.handOvers().unseen();
+        for (int b = 0; b < brokers.size(); b++) {
+            held += image.work(brokers.id(b)).releasingCount();
+        }
+        return budget.room() < Math.min(held, budget.limit() / 2);
     }
 
     private void continueMoves() {

@@ -58,7 +58,12 @@ final class LeaderReturns {
             return;
         }
         int to = need.destination();
-        if (!hasTime(state.leader()) || !hasTime(to) || transitions.handOvers().incoming(to) >= throttle.of(to)) {
+        if (isThrottled(state.leader()) || isThrottled(to) || transitions.handOvers().incoming(to) >= throttle.of(to)) {
+            postponed++;
+            return;
+        }
+        if (!hasTime(state.leader()) || !hasTime(to)) {
+            transitions.evidence().owners().awaitRoom(state.leader());
             postponed++;
             return;
         }
@@ -71,12 +76,17 @@ final class LeaderReturns {
         }
     }
 
+    private boolean isThrottled(int broker) {
+        int index = transitions.brokers().indexOf(broker);
+        return index < 0 || ofBroker[index] >= throttle.of(broker);
+    }
+
+    /** A round that only continues hand-overs follows the last one closely, so it counts the releases that are still running. */
     private boolean hasTime(int broker) {
         int index = transitions.brokers().indexOf(broker);
-        return index >= 0
-                && ofBroker[index] < throttle.of(broker)
-                && ofBroker[index]
-                        < Departure.handOversAtOnce(transitions.brokers().replicas(index));
+        int earlier = throttle.startsMoves() ? 0 : image.work(broker).releasingCount();
+        return earlier + ofBroker[index]
+                < Departure.handOversAtOnce(transitions.brokers().replicas(index));
     }
 
     /** Revokes the leadership, or asks its owner. Returns true if that takes a place in the budget, which an earlier request does not. */
