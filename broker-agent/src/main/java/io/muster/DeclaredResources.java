@@ -9,28 +9,27 @@ import io.muster.task.ExponentialBackoff;
 import io.muster.task.SharedThreads;
 import io.muster.task.Threads;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.slf4j.event.Level;
 
 /**
- * Creates the resources of {@link Muster.Builder#resource} in the background, until they exist or are invalid. A declaration holds no thread
- * between two attempts. Thread-safe.
+ * Creates the resources of {@link Muster.Builder#resource} in the background, until they exist or are invalid. One attempt covers all
+ * declarations that are due. Thread-safe.
  */
 final class DeclaredResources implements AutoCloseable {
     private static final SafeLogger LOG = SafeLogger.of(DeclaredResources.class);
-    static final int THREADS = 8;
 
     private static final ExponentialBackoff WAITING_BACKOFF_MS = new ExponentialBackoff(100, 500);
     private static final ExponentialBackoff REFUSED_BACKOFF_MS = new ExponentialBackoff(100, 10_000);
@@ -42,25 +41,25 @@ final class DeclaredResources implements AutoCloseable {
     /** By resource name, the reason why it is not as declared. */
     private final Map<String, String> missing = new ConcurrentSkipListMap<>();
 
-    private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
-            THREADS,
-            THREADS,
-            1,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(),
-            Threads.numberedDaemons("muster-declared-"),
-            new ThreadPoolExecutor.DiscardPolicy());
+    private final ExecutorService thread = Threads.serial("muster-declared", new ThreadPoolExecutor.DiscardPolicy());
+
+    /** The declarations of the next attempt. Used only on {@link #thread}. */
+    private final List<Creation> due = new ArrayList<>();
+
+    /** Makes one attempt to create resources. */
+    @FunctionalInterface
+    interface Attempt {
+        /** Returns the failures by name. */
+        Map<String, MusterException> ensure(Map<String, ResourceSpec> specs);
+    }
 
     DeclaredResources(LongSupplier clockNs) {
         this.clockNs = clockNs;
     }
 
-    /**
-     * @param ensure makes one attempt
-     * @param specs in the order of their declaration
-     */
-    void create(BiConsumer<String, ResourceSpec> ensure, Map<String, ResourceSpec> specs) {
-        threads.allowCoreThreadTimeOut(true);
+    /** @param specs in the order of their declaration */
+    void create(Attempt attempt, Map<String, ResourceSpec> specs) {
+        List<Creation> independent = new ArrayList<>();
         Map<String, CompletableFuture<?>> earlier = new HashMap<>();
         specs.forEach((name, spec) -> {
             List<String> awaited = Stream.of(spec.colocateWith(), spec.apartFrom())
@@ -68,11 +67,53 @@ final class DeclaredResources implements AutoCloseable {
                     .toList();
             missing.put(
                     name, awaited.isEmpty() ? "waiting for the controller" : "waiting for resource " + awaited.get(0));
-            Creation creation = new Creation(name, spec.replicas(), () -> ensure.accept(name, spec));
-            var unused = CompletableFuture.allOf(
-                            awaited.stream().map(earlier::get).toArray(CompletableFuture<?>[]::new))
-                    .thenRun(creation::enqueue);
+            Creation creation = new Creation(name, spec);
+            if (awaited.isEmpty()) {
+                independent.add(creation);
+            } else {
+                var unused = CompletableFuture.allOf(
+                                awaited.stream().map(earlier::get).toArray(CompletableFuture<?>[]::new))
+                        .thenRun(() -> due.add(creation));
+            }
             earlier.put(name, creation.ended);
+        });
+        enqueue(attempt, independent);
+    }
+
+    private void enqueue(Attempt attempt, List<Creation> creations) {
+        thread.execute(() -> {
+            due.addAll(creations);
+            while (!due.isEmpty() && !thread.isShutdown()) { // a creation makes its dependants due
+                attemptDue(attempt);
+            }
+        });
+    }
+
+    private void attemptDue(Attempt attempt) {
+        List<Creation> creations = List.copyOf(due);
+        due.clear();
+        Map<String, ResourceSpec> specs = new LinkedHashMap<>();
+        creations.forEach(creation -> specs.put(creation.name, creation.spec));
+        Map<String, RuntimeException> failures = new HashMap<>();
+        try {
+            failures.putAll(attempt.ensure(specs));
+        } catch (RuntimeException e) {
+            specs.keySet().forEach(name -> failures.put(name, e));
+        }
+        Map<Long, List<Creation>> byDelayMs = new HashMap<>();
+        for (Creation creation : creations) {
+            RuntimeException failure = failures.get(creation.name);
+            if (failure == null) {
+                missing.remove(creation.name);
+                creation.ended.complete(true);
+            } else if (!thread.isShutdown()) {
+                creation.failed(failure).ifPresent(delayMs -> byDelayMs
+                        .computeIfAbsent(delayMs, any -> new ArrayList<>())
+                        .add(creation));
+            }
+        }
+        byDelayMs.forEach((delayMs, retried) -> {
+            var unused = SharedThreads.after(delayMs, () -> enqueue(attempt, retried));
         });
     }
 
@@ -85,38 +126,22 @@ final class DeclaredResources implements AutoCloseable {
 
     @Override
     public void close() {
-        threads.shutdownNow();
+        thread.shutdownNow();
     }
 
     /** Its attempts do not overlap. */
     private final class Creation {
         private final String name;
-        private final int replicas;
-        private final Runnable ensure;
+        private final ResourceSpec spec;
         private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
         private OptionalLong shortageSinceNs = OptionalLong.empty();
         private boolean hasLoggedShortage;
         private int waits;
         private int refusals;
 
-        Creation(String name, int replicas, Runnable ensure) {
+        Creation(String name, ResourceSpec spec) {
             this.name = name;
-            this.replicas = replicas;
-            this.ensure = ensure;
-        }
-
-        void enqueue() {
-            threads.execute(() -> {
-                try {
-                    ensure.run();
-                    missing.remove(name);
-                    ended.complete(true);
-                } catch (RuntimeException e) {
-                    if (!threads.isShutdown()) {
-                        failed(e);
-                    }
-                }
-            });
+            this.spec = spec;
         }
 
         /** Counts from the first call, not from the start of this node, which may have waited long for the other voters. */
@@ -126,7 +151,8 @@ final class DeclaredResources implements AutoCloseable {
             return nowNs - shortageSinceNs.getAsLong() < START_TIME.toNanos();
         }
 
-        private void failed(RuntimeException failure) {
+        /** Returns the delay before the next attempt, in milliseconds; empty if there is none. */
+        private OptionalLong failed(RuntimeException failure) {
             ErrorCode code = failure instanceof MusterException known ? known.code() : ErrorCode.INTERNAL;
             boolean lacksBrokers = failure instanceof MusterException known && ErrorStatus.isBrokerShortage(known);
             String why = Objects.requireNonNullElse(failure.getMessage(), failure.toString());
@@ -135,19 +161,20 @@ final class DeclaredResources implements AutoCloseable {
                 missing.put(
                         name,
                         isStarting
-                                ? "still waiting for brokers to join; it requires " + replicas
-                                        + (replicas == 1 ? " replica" : " replicas")
+                                ? "still waiting for brokers to join; it requires " + spec.replicas()
+                                        + (spec.replicas() == 1 ? " replica" : " replicas")
                                 : "still waiting. " + why);
                 // The node reports a missing quorum itself.
                 boolean warns = lacksBrokers && !isStarting && !hasLoggedShortage;
                 hasLoggedShortage |= warns;
                 LOG.log(warns ? Level.WARN : Level.DEBUG, "Still waiting to create resource {}. {}", name, why);
-                var unused = SharedThreads.after(WAITING_BACKOFF_MS.delay(++waits), this::enqueue);
+                return OptionalLong.of(WAITING_BACKOFF_MS.delay(++waits));
             } else if (code == ErrorCode.INVALID_ARGUMENT || code == ErrorCode.INTERNAL) {
                 LOG.error(
                         "The declared resource {} was refused, and is not retried until the next start. {}", name, why);
                 missing.put(name, "refused. " + why);
                 ended.complete(false);
+                return OptionalLong.empty();
             } else {
                 LOG.log(
                         refusals == 0 ? Level.ERROR : Level.DEBUG,
@@ -155,7 +182,7 @@ final class DeclaredResources implements AutoCloseable {
                         name,
                         why);
                 missing.put(name, "refused. " + why);
-                var unused = SharedThreads.after(REFUSED_BACKOFF_MS.delay(++refusals), this::enqueue);
+                return OptionalLong.of(REFUSED_BACKOFF_MS.delay(++refusals));
             }
         }
     }

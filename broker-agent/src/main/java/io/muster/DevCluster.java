@@ -22,9 +22,8 @@ import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
-/** A cluster of one node whose data lasts as long as the process. Stateless. */
+/** A cluster of one node whose data lasts as long as its member. Stateless. */
 final class DevCluster {
     private static final SafeLogger LOG = SafeLogger.of(DevCluster.class);
     private static final Duration START_MAX = Duration.ofMinutes(1);
@@ -49,7 +48,7 @@ final class DevCluster {
         } catch (IOException e) {
             throw new MusterException(ErrorCode.UNAVAILABLE, "Cannot start a development cluster: " + e + ".", e);
         }
-        Muster muster = null;
+        Muster muster;
         try {
             Map<String, String> keys = topology(dir);
             NodeConfig own = reader.apply(keys);
@@ -61,10 +60,11 @@ final class DevCluster {
                     BrokerKeys.SHUTDOWN_TIMEOUT_MS.name(),
                     own.get(BrokerKeys.SHUTDOWN_TIMEOUT_MS).toString());
             muster = starter.apply(reader.apply(keys));
-        } finally {
-            Muster started = muster;
-            Runtime.getRuntime().addShutdownHook(new Thread(() -> deleteAfter(started, dir), "muster-dev-end"));
+        } catch (RuntimeException | Error e) {
+            delete(dir);
+            throw e;
         }
+        deleteAtEnd(muster, dir);
         awaitReady(muster);
         return muster;
     }
@@ -148,14 +148,34 @@ final class DevCluster {
         throw new MusterException(ErrorCode.UNAVAILABLE, "Cannot start a development cluster: " + problem);
     }
 
-    /** Runs while the JVM shuts down; the member, if it has started, closes at the same time. */
-    private static void deleteAfter(@Nullable Muster muster, Path dir) {
-        try {
-            if (muster != null) {
-                muster.awaitExit(CLOSING_MAX);
+    /** The hook is for a member that is never closed. It refers to the member, so a close removes it. */
+    private static void deleteAtEnd(Muster muster, Path dir) {
+        Thread hook = new Thread(() -> deleteAfter(muster, dir), "muster-dev-end");
+        Runtime.getRuntime().addShutdownHook(hook);
+        muster.node().closeAfterThis(() -> {
+            delete(dir);
+            try {
+                Runtime.getRuntime().removeShutdownHook(hook);
+            } catch (IllegalStateException e) {
+                // The JVM is shutting down, and the hook finds nothing to delete.
             }
+        });
+    }
+
+    /** Runs while the JVM shuts down; the member closes at the same time. */
+    private static void deleteAfter(Muster muster, Path dir) {
+        try {
+            muster.awaitExit(CLOSING_MAX);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        delete(dir);
+    }
+
+    private static void delete(Path dir) {
+        try {
             FileTree.delete(dir);
-        } catch (IOException | InterruptedException e) {
+        } catch (IOException e) {
             System.err.println("muster: could not delete " + dir + ": " + e);
         }
     }

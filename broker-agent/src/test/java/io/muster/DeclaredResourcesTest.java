@@ -8,11 +8,14 @@ import io.muster.client.transport.ErrorStatus;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.logging.RecentLog;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -34,9 +37,7 @@ class DeclaredResourcesTest {
 
         try (DeclaredResources declared = new DeclaredResources(nowNs::get)) {
             declared.create(
-                    (name, spec) -> {
-                        throw Objects.requireNonNull(reply.get());
-                    },
+                    specs -> Map.of("late", Objects.requireNonNull(reply.get())),
                     Map.of("late", ResourceSpec.of(4, 2)));
             await().until(() -> declared.warnings().contains("resource late: still waiting. No controller."));
 
@@ -55,28 +56,34 @@ class DeclaredResourcesTest {
 
     @ParameterizedTest
     @EnumSource(names = {"FAILED_PRECONDITION", "NOT_FOUND", "UNAVAILABLE", "ALREADY_EXISTS"})
-    void waitingDeclarationsShareThreadsAndDelayOnlyTheirDependants(ErrorCode refusal) {
+    void waitingDeclarationsShareAttemptsAndDelayOnlyTheirDependants(ErrorCode refusal) {
         Map<String, ResourceSpec> specs = new LinkedHashMap<>();
         IntStream.range(0, 100).forEach(i -> specs.put("waits-" + i, SPEC));
         specs.put("dependant", SPEC.colocatedWith("waits-0"));
         specs.put("other", SPEC);
         AtomicBoolean refuses = new AtomicBoolean(true);
         Set<String> created = ConcurrentHashMap.newKeySet();
-        Set<Thread> threads = ConcurrentHashMap.newKeySet();
+        List<Integer> attemptSizes = new CopyOnWriteArrayList<>();
 
         try (DeclaredResources declared = new DeclaredResources(System::nanoTime)) {
             declared.create(
-                    (name, spec) -> {
-                        threads.add(Thread.currentThread());
-                        if (name.startsWith("waits") && refuses.get()) {
-                            throw new MusterException(refusal, "Not yet.");
+                    due -> {
+                        attemptSizes.add(due.size());
+                        Map<String, MusterException> failures = new HashMap<>();
+                        for (String name : due.keySet()) {
+                            if (name.startsWith("waits") && refuses.get()) {
+                                failures.put(name, new MusterException(refusal, "Not yet."));
+                            } else {
+                                created.add(name);
+                            }
                         }
-                        created.add(name);
+                        return failures;
                     },
                     specs);
             await().until(() -> created.contains("other"));
             assertThat(created).containsExactly("other");
-            assertThat(threads).filteredOn(Thread::isAlive).hasSizeLessThanOrEqualTo(DeclaredResources.THREADS);
+            await().until(() -> attemptSizes.size() >= 2);
+            assertThat(attemptSizes).startsWith(101, 100);
 
             refuses.set(false);
             await().until(() -> declared.warnings().isEmpty());

@@ -16,6 +16,7 @@ import io.muster.node.LocalCluster;
 import io.muster.node.config.NodeConfigReader;
 import io.muster.rpc.v1.AdminServiceGrpc;
 import io.muster.rpc.v1.CreateResourceRequest;
+import java.lang.ref.WeakReference;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -293,5 +294,24 @@ class MusterTest {
         } finally {
             channel.shutdownNow();
         }
+    }
+
+    @Test
+    void aClosedDevelopmentMemberLeavesNothingBehind() {
+        WeakReference<Workload> workload = developAndClose();
+        await().atMost(SOON).until(() -> {
+            System.gc();
+            return workload.get() == null;
+        });
+    }
+
+    private WeakReference<Workload> developAndClose() {
+        Workload workload = new Names();
+        Muster muster = Muster.dev(workload);
+        Path data = muster.node().config().logDir();
+        assertThat(data).exists();
+        muster.close();
+        assertThat(data.getParent()).doesNotExist();
+        return new WeakReference<>(workload);
     }
 }

@@ -20,6 +20,11 @@ final class NodeResources {
         return component;
     }
 
+    /** Adds a component that is closed after all others. */
+    void addOutermost(AutoCloseable component) {
+        opened.addLast(component);
+    }
+
     void closeAll() {
         for (AutoCloseable component = opened.poll(); component != null; component = opened.poll()) {
             try {

@@ -64,6 +64,7 @@ final class AccessTable {
                 RESOURCES,
                 List.of(
                         AdminServiceGrpc.getCreateResourceMethod(),
+                        AdminServiceGrpc.getEnsureResourcesMethod(),
                         AdminServiceGrpc.getAlterResourceMethod(),
                         AdminServiceGrpc.getDeleteResourceMethod()));
         allow(

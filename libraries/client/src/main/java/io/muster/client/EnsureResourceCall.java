@@ -42,13 +42,16 @@ final class EnsureResourceCall {
 
     /** Does not wait for brokers. A spec that contradicts the existing resource is INVALID_ARGUMENT, which tells it from a refused creation. */
     ResourceInfo ensureNow() {
-        return createOr(() -> create(options), found -> {
-            try {
-                return checked(found);
-            } catch (MusterException e) {
-                throw new MusterException(ErrorCode.INVALID_ARGUMENT, String.valueOf(e.getMessage()), e);
-            }
-        });
+        return createOr(() -> create(options), this::checkedDeclaration);
+    }
+
+    /** @throws MusterException INVALID_ARGUMENT if the spec contradicts the resource */
+    ResourceInfo checkedDeclaration(ResourceInfo found) {
+        try {
+            return checked(found);
+        } catch (MusterException e) {
+            throw new MusterException(ErrorCode.INVALID_ARGUMENT, String.valueOf(e.getMessage()), e);
+        }
     }
 
     ResourceInfo apply() {

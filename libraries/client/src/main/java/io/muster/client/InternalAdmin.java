@@ -1,7 +1,9 @@
 package io.muster.client;
 
 import io.muster.client.transport.Channels;
+import io.muster.error.MusterException;
 import java.time.Duration;
+import java.util.Map;
 
 /** What a node needs of {@link MusterAdmin} beyond the public API. Not for applications: it can change in any release. Stateless. */
 public final class InternalAdmin {
@@ -12,8 +14,12 @@ public final class InternalAdmin {
         return MusterAdmin.connect(nodes, timeout, channels);
     }
 
-    /** One attempt of {@link MusterAdmin#ensureResource} on this thread, which does not wait for brokers. */
-    public static void ensureNow(MusterAdmin admin, String name, ResourceSpec spec) {
-        var unused = admin.resourceCall(name, spec).ensureNow();
+    /**
+     * One attempt of {@link MusterAdmin#ensureResource} for each spec, on this thread, which does not wait for brokers.
+     *
+     * @return by name, why a resource is not as specified
+     */
+    public static Map<String, MusterException> ensureNow(MusterAdmin admin, Map<String, ResourceSpec> specs) {
+        return admin.resourcesCall(specs).run();
     }
 }

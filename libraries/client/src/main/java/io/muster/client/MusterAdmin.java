@@ -83,6 +83,7 @@ import io.muster.rpc.v1.StatusServiceGrpc;
 import io.muster.rpc.v1.TransferControllerRequest;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -178,7 +179,11 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
         return calls.run(() -> resourceCall(name, spec).apply());
     }
 
-    EnsureResourceCall resourceCall(String name, ResourceSpec spec) {
+    EnsureResourcesCall resourcesCall(Map<String, ResourceSpec> specs) {
+        return new EnsureResourcesCall(calls, specs);
+    }
+
+    private EnsureResourceCall resourceCall(String name, ResourceSpec spec) {
         return new EnsureResourceCall(name, spec, calls.by(ChangeOptions.getDefaultInstance()), calls.call());
     }
 

@@ -42,12 +42,8 @@ final class AdminChanges {
     /** @param effect begins at the commit, also that of an earlier attempt; the caller is answered when it completes */
     <R extends Message> void change(
             AdminChange<R> asked, Function<R, CompletionStage<R>> effect, StreamObserver<R> reply) {
-        Command<R> command = Caller.current()
-                .map(principal -> asked.askedBy(principal.toString()))
-                .orElse(asked);
         // A dependent stage: the deadline ends the waiting, not the command.
-        CompletableFuture<R> answer =
-                controller.submit(command).toCompletableFuture().thenCompose(effect);
+        CompletableFuture<R> answer = submit(asked).thenCompose(effect);
         CompletionStage<R> inTime = answer.orTimeout(Replies.timeoutMs(), TimeUnit.MILLISECONDS);
         inTime.whenComplete((value, error) -> {
             if (error == null) {
@@ -58,6 +54,14 @@ final class AdminChanges {
                 replies.refuse(reply, changeError(error));
             }
         });
+    }
+
+    /** Has a change decided in the name of the current caller. */
+    <R extends Message> CompletableFuture<R> submit(AdminChange<R> asked) {
+        Command<R> command = Caller.current()
+                .map(principal -> asked.askedBy(principal.toString()))
+                .orElse(asked);
+        return controller.submit(command).toCompletableFuture();
     }
 
     /** A change that was not answered in time is one whose outcome nobody knows. */

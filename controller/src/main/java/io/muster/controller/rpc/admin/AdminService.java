@@ -54,6 +54,8 @@ import io.muster.rpc.v1.DescribeQuorumRequest;
 import io.muster.rpc.v1.DescribeResourceReply;
 import io.muster.rpc.v1.DescribeResourceRequest;
 import io.muster.rpc.v1.ElectLeaderRequest;
+import io.muster.rpc.v1.EnsureResourcesReply;
+import io.muster.rpc.v1.EnsureResourcesRequest;
 import io.muster.rpc.v1.ExplainBrokerReply;
 import io.muster.rpc.v1.ExplainBrokerRequest;
 import io.muster.rpc.v1.ExplainPartitionReply;
@@ -116,6 +118,7 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
     private final HistoryQueries history;
     private final ClusterQueries cluster;
     private final JobHandler jobs;
+    private final EnsureHandler ensuring;
     private final VoterChangeHandler voters;
     private final LeaseReach leaseReach;
     private final Predicate<String> isSharedSerial;
@@ -147,6 +150,7 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
         this.history = new HistoryQueries(controller, reads, replies, summary);
         this.cluster = new ClusterQueries(controller, reads, others, nanoClock);
         this.jobs = new JobHandler(controller, reads, changes);
+        this.ensuring = new EnsureHandler(controller, reads, changes, replies);
         this.leaseReach = new LeaseReach(controller, others);
         this.voters = new VoterChangeHandler(controller, others, leaseReach, changes, replies);
     }
@@ -161,6 +165,11 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
     public void createResource(CreateResourceRequest request, StreamObserver<CreateResourceReply> reply) {
         changes.change(
                 new AdminChange<>(new CreateResource(request), request.getOptions(), CreateResourceReply.class), reply);
+    }
+
+    @Override
+    public void ensureResources(EnsureResourcesRequest request, StreamObserver<EnsureResourcesReply> reply) {
+        ensuring.ensure(request, reply);
     }
 
     @Override

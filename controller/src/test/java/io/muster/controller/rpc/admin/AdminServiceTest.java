@@ -1,7 +1,9 @@
 package io.muster.controller.rpc.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -22,6 +24,8 @@ import io.muster.rpc.v1.DescribeBalanceRequest;
 import io.muster.rpc.v1.DescribeQuorumReply;
 import io.muster.rpc.v1.DescribeQuorumRequest;
 import io.muster.rpc.v1.DescribeResourceRequest;
+import io.muster.rpc.v1.EnsureResourcesReply;
+import io.muster.rpc.v1.EnsureResourcesRequest;
 import io.muster.rpc.v1.ListBrokersReply;
 import io.muster.rpc.v1.ListBrokersRequest;
 import io.muster.rpc.v1.ListPartitionsReply;
@@ -34,6 +38,7 @@ import io.muster.rpc.v1.SettingSource;
 import io.muster.rpc.v1.StartOperationRequest;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -255,5 +260,54 @@ class AdminServiceTest {
                 .setName(name)
                 .setPartitions(partitions)
                 .setReplicas(2);
+    }
+
+    @Test
+    void manyResourcesAreEnsuredInOneCallEachWithItsOwnOutcome() {
+        lead();
+        admin.createResource(resource("old", 5, 1));
+
+        List<EnsureResourcesReply.Outcome> outcomes = admin.ensureResources(EnsureResourcesRequest.newBuilder()
+                        .addAllResources(List.of(
+                                resource("new", 2, 1),
+                                resource("old", 1, 1),
+                                resource("wide", 1, 3),
+                                resource("empty", 0, 1),
+                                resource("new", 3, 1)))
+                        .build())
+                .getOutcomesList();
+
+        assertThat(outcomes)
+                .extracting(
+                        outcome -> outcome.getResource().getPartitions(),
+                        EnsureResourcesReply.Outcome::getErrorCode,
+                        EnsureResourcesReply.Outcome::getBrokerShortage)
+                .containsExactly(
+                        tuple(2, "", false),
+                        tuple(5, "", false),
+                        tuple(0, "FAILED_PRECONDITION", true),
+                        tuple(0, "INVALID_ARGUMENT", false),
+                        tuple(2, "", false));
+    }
+
+    @Test
+    void ensuringRefusesTooManyResourcesAndADryRun() {
+        lead();
+        EnsureResourcesRequest.Builder request = EnsureResourcesRequest.newBuilder()
+                .addResources(resource("orders", 1, 1))
+                .setOptions(ChangeOptions.newBuilder().setDryRun(true));
+        assertThatThrownBy(() -> admin.ensureResources(request.build())).hasMessageContaining("no option but");
+
+        request.clearOptions().addAllResources(Collections.nCopies(250, resource("orders", 1, 1)));
+        assertThatThrownBy(() -> admin.ensureResources(request.build())).hasMessageContaining("the limit is 250");
+        assertThat(voter.rig.log.image().resourceCount()).isZero();
+    }
+
+    private static CreateResourceRequest resource(String name, int partitions, int replicas) {
+        return CreateResourceRequest.newBuilder()
+                .setName(name)
+                .setPartitions(partitions)
+                .setReplicas(replicas)
+                .build();
     }
 }

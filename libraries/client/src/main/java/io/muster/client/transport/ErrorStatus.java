@@ -7,6 +7,7 @@ import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.net.HostPort;
 import io.muster.text.OneLine;
+import java.util.Arrays;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -109,14 +110,17 @@ public final class ErrorStatus {
 
     /** The error code. If the error is not from Muster, the code that is closest to the gRPC status. */
     public static ErrorCode codeOf(StatusRuntimeException failure) {
-        String name = trailer(failure, CODE);
-        if (name != null) {
-            for (ErrorCode code : ErrorCode.values()) {
-                if (code.name().equals(name)) {
-                    return code;
-                }
-            }
-        }
+        return codeNamed(trailer(failure, CODE)).orElseGet(() -> closestCode(failure));
+    }
+
+    /** Empty for a code of a newer version. */
+    public static Optional<ErrorCode> codeNamed(@Nullable String name) {
+        return Arrays.stream(ErrorCode.values())
+                .filter(code -> code.name().equals(name))
+                .findFirst();
+    }
+
+    private static ErrorCode closestCode(StatusRuntimeException failure) {
         return switch (failure.getStatus().getCode()) {
             case INVALID_ARGUMENT, OUT_OF_RANGE -> ErrorCode.INVALID_ARGUMENT;
             case NOT_FOUND -> ErrorCode.NOT_FOUND;
