@@ -8,6 +8,7 @@ import io.muster.agent.ReplicaView;
 import io.muster.agent.Workload;
 import io.muster.agent.core.port.DropPermit;
 import io.muster.agent.work.Forwarding;
+import io.muster.agent.work.NoWorkload;
 import io.muster.agent.work.Restricted;
 import io.muster.metadata.image.broker.HandledResources;
 import io.muster.text.OneLine;
@@ -56,23 +57,9 @@ public final class Workloads {
     /** @param others gets the remaining resources that it handles; null for none */
     static Workload withSingletons(Map<String, Workload> singletons, @Nullable Workload others) {
         if (singletons.isEmpty()) {
-            return others == null ? new NoApplication() : others;
+            return others == null ? new NoWorkload() : others;
         }
         return new ByResource(singletons, others, Entries.SINGLETONS);
-    }
-
-    /** Like a standalone node, it gets partitions only in a cluster without applications. */
-    private static final class NoApplication implements Restricted {
-        @Override
-        public HandledResources handled() {
-            return HandledResources.NONE;
-        }
-
-        @Override
-        public void lead(Ownership ownership) {}
-
-        @Override
-        public void release(Ownership ownership, Duration timeLeft) {}
     }
 
     /**

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.muster.Muster;
 import io.muster.agent.Partition;
 import io.muster.agent.Workload;
-import io.muster.cli.command.node.NoWorkload;
+import io.muster.agent.work.NoWorkload;
 import io.muster.client.Credentials;
 import io.muster.client.MusterAdmin;
 import io.muster.config.ports.ClusterLayout;

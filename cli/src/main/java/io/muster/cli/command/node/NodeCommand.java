@@ -1,6 +1,7 @@
 package io.muster.cli.command.node;
 
 import io.muster.agent.Workload;
+import io.muster.agent.work.NoWorkload;
 import io.muster.cli.cluster.Addresses;
 import io.muster.cli.command.ConfigFile;
 import io.muster.cli.input.DurationConverter;

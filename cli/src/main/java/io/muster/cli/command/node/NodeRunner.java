@@ -2,6 +2,7 @@ package io.muster.cli.command.node;
 
 import ch.qos.logback.classic.LoggerContext;
 import io.muster.agent.Workload;
+import io.muster.agent.work.NoWorkload;
 import io.muster.cli.command.Signals;
 import io.muster.cli.output.ExitCodes;
 import io.muster.error.ErrorCode;

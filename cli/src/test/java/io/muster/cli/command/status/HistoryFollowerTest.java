@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.muster.Muster;
-import io.muster.cli.command.node.NoWorkload;
+import io.muster.agent.work.NoWorkload;
 import io.muster.client.MusterAdmin;
 import io.muster.config.ports.FreePorts;
 import io.muster.metadata.storage.StorageIdentity;

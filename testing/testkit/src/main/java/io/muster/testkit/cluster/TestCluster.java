@@ -3,6 +3,7 @@ package io.muster.testkit.cluster;
 import io.muster.DataDirectory;
 import io.muster.Muster;
 import io.muster.agent.Workload;
+import io.muster.agent.work.NoWorkload;
 import io.muster.client.Answers;
 import io.muster.client.MusterAdmin;
 import io.muster.client.ResourceSpec;
@@ -144,6 +145,16 @@ public final class TestCluster implements AutoCloseable {
         awaitActive();
     }
 
+    /**
+     * Starts all nodes without a workload, and waits until they are active. Give them work with {@link Muster#enter}, again after each
+     * {@link #restart}.
+     *
+     * @since 0.6.0
+     */
+    public void joinAll() {
+        joinAll(node -> new NoWorkload());
+    }
+
     /** Starts one node and returns at once. A restart uses the same workload again. */
     public Muster join(int id, Workload workload) {
         return startMember(id, node -> workload);
@@ -274,7 +285,7 @@ public final class TestCluster implements AutoCloseable {
 
     /**
      * The node that leads a partition: its {@link Workload#lead} has returned, and its ownership is valid. Waits until there is one, so after
-     * a {@link #kill} it returns the next leader.
+     * a {@link #kill} it returns the next leader. An {@linkplain Muster#enter election} has the partition 0.
      */
     public int leaderOf(String resource, int partition) {
         int[] leader = new int[1];

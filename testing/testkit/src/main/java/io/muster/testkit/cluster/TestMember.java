@@ -1,14 +1,18 @@
 package io.muster.testkit.cluster;
 
+import io.muster.InternalBuilder;
 import io.muster.MemberState;
 import io.muster.Muster;
+import io.muster.agent.Ownership;
 import io.muster.agent.Partition;
 import io.muster.agent.Workload;
 import io.muster.exit.LeaveResult;
 import io.muster.exit.NodeExit;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One run of a node, from its start until it is killed, stopped or fails. */
@@ -37,11 +41,18 @@ final class TestMember {
 
     /** What it leads now, in order. */
     List<Partition> led() {
-        return workload.led();
+        return owned().sorted(Comparator.comparing(Partition::resource).thenComparingInt(Partition::number))
+                .toList();
     }
 
     boolean leads(String resource, int partition) {
-        return workload.leads(resource, partition);
+        return owned().anyMatch(led -> led.number() == partition && led.resource().equals(resource));
+    }
+
+    private Stream<Partition> owned() {
+        return Stream.concat(workload.led(), InternalBuilder.ownershipsOfEntries(muster).stream())
+                .filter(Ownership::isValid)
+                .map(Ownership::partition);
     }
 
     void kill() {

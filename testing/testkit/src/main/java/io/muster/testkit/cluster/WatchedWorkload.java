@@ -11,11 +11,10 @@ import io.muster.agent.work.Restricted;
 import io.muster.agent.work.TestWorkload;
 import io.muster.metadata.image.broker.HandledResources;
 import java.time.Duration;
-import java.util.Comparator;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Passes every call on to the workload of the test, and knows what that leads. Thread-safe. */
@@ -27,20 +26,9 @@ final class WatchedWorkload implements Forwarding, TestWorkload {
         this.workload = workload;
     }
 
-    /** The partitions whose {@code lead} has returned, under ownerships that are valid now, in order. */
-    List<Partition> led() {
-        return led.values().stream()
-                .filter(Ownership::isValid)
-                .map(Ownership::partition)
-                .sorted(Comparator.comparing(Partition::resource).thenComparingInt(Partition::number))
-                .toList();
-    }
-
-    boolean leads(String resource, int number) {
-        return led.values().stream().anyMatch(ownership -> {
-            Partition partition = ownership.partition();
-            return partition.number() == number && partition.resource().equals(resource) && ownership.isValid();
-        });
+    /** The ownerships whose {@code lead} has returned, until their {@code release}. */
+    Stream<Ownership> led() {
+        return led.values().stream();
     }
 
     @Override

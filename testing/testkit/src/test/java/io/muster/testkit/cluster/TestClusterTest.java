@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.muster.MemberState;
 import io.muster.agent.Ownership;
 import io.muster.agent.Workload;
+import io.muster.client.Answers;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -107,6 +108,35 @@ class TestClusterTest {
             assertThat(cluster.leaderOf("orders", 0)).isEqualTo(1);
             assertThat(cluster.leaderOf("orders", 1)).isEqualTo(1);
         }
+    }
+
+    @MusterTest(nodes = 3)
+    void anEntrySurvivesTheCrashOfTheControllerAndOfTheOwner(TestCluster cluster) {
+        cluster.joinAll();
+        int controller = cluster.controller();
+        int first = controller % 3 + 1;
+        int second = first % 3 + 1;
+        cluster.member(first).enter("primary", new Orders(first));
+        assertThat(cluster.leaderOf("primary", 0)).isEqualTo(first);
+        assertThat(cluster.toString()).contains("leads primary/0");
+        cluster.member(second).enter("primary");
+        cluster.await("both have entered", () -> candidates(cluster).size() == 2);
+
+        cluster.kill(controller);
+        cluster.restart(controller);
+        cluster.awaitActive();
+        assertThat(candidates(cluster)).containsExactlyInAnyOrder(first, second);
+        assertThat(cluster.leaderOf("primary", 0)).isEqualTo(first);
+
+        cluster.kill(first);
+        assertThat(cluster.leaderOf("primary", 0)).isEqualTo(second);
+        assertThat(calls).endsWith(first + " leads", first + " releases");
+    }
+
+    private static List<Integer> candidates(TestCluster cluster) {
+        return Answers.await(cluster.admin().describeResource("primary"))
+                .getResource()
+                .getCandidatesList();
     }
 
     @Test

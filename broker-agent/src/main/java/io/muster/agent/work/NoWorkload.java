@@ -1,7 +1,6 @@
-package io.muster.cli.command.node;
+package io.muster.agent.work;
 
 import io.muster.agent.Ownership;
-import io.muster.agent.work.Restricted;
 import io.muster.metadata.image.broker.HandledResources;
 import java.time.Duration;
 
