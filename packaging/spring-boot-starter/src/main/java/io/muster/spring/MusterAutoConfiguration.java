@@ -42,6 +42,7 @@ import org.springframework.util.StringValueResolver;
 /**
  * Makes an application that has a {@link Workload} bean a member of a cluster. Several such beans share the work: each has the resource of
  * its bean's name. A method with {@code @Scheduled(scheduler = "muster")} makes it a member too; see {@link MusterSchedulingAutoConfiguration}.
+ * So does a bean that requires {@link Muster}, for example to {@linkplain Muster#enter enter an election}.
  *
  * <p>The application joins when its context is ready, the web server included, and hands its work over before any of that closes. A bean that takes
  * {@link Muster} or {@link MusterAdmin} makes it join while that bean is made; one that takes an {@code ObjectProvider} of them does not.
@@ -151,7 +152,7 @@ public class MusterAutoConfiguration {
         }
     }
 
-    /** True if the application has a workload or a scheduled method. */
+    /** True if the application has a workload or a scheduled method, or needs a member for its elections. */
     static final class OnWork extends AnyNestedCondition {
         OnWork() {
             super(ConfigurationPhase.REGISTER_BEAN);
@@ -162,6 +163,10 @@ public class MusterAutoConfiguration {
 
         @Conditional(OnScheduledMethod.class)
         static final class HasScheduledMethod {}
+
+        @ConditionalOnMissingBean(Muster.class)
+        @Conditional(OnRequiredMember.class)
+        static final class RequiresMember {}
     }
 
     /** True if a method names Muster's scheduler. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.muster.Candidacy;
 import io.muster.DataDirectory;
 import io.muster.Muster;
 import io.muster.agent.Ownership;
@@ -19,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.BeforeEach;
@@ -31,8 +33,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.actuate.health.Status;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -41,6 +46,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.web.context.WebServerGracefulShutdownLifecycle;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.support.DefaultLifecycleProcessor;
 
 @Timeout(120)
@@ -383,8 +389,59 @@ class MusterAutoConfigurationTest {
                         assertThat(application).hasSingleBean(Muster.class).doesNotHaveBean("musterHealthIndicator"));
     }
 
+    static class ByField {
+        @Autowired
+        @SuppressWarnings("NullAway.Init")
+        Muster member;
+    }
+
+    static class BySetter {
+        @Autowired
+        void enter(Muster member) {
+            member.enter("other");
+        }
+    }
+
+    /** Spring reads an auto-configuration from its class file, as it does a scanned one. */
+    @AutoConfiguration
+    static class ByFactoryMethod {
+        @Bean
+        Candidacy other(Muster member) {
+            return member.enter("other");
+        }
+    }
+
+    record MayRoute(ObjectProvider<Muster> provider, Optional<Muster> optional) {}
+
+    @Test
+    void aBeanThatRequiresTheMemberMayEnterAnElectionWithoutOtherWork() {
+        for (ApplicationContextRunner runner : List.of(
+                withoutCustomizer.withBean(Router.class).withPropertyValues("muster.dev=true"),
+                withoutCustomizer.withBean(ByField.class),
+                withoutCustomizer.withBean(BySetter.class),
+                withoutCustomizer.withConfiguration(AutoConfigurations.of(ByFactoryMethod.class)))) {
+            events.clear();
+            runner.withBean("server", Server.class, Server::new).run(application -> {
+                application.getBean(Muster.class).enter("primary", new Work("work"));
+                awaitEvent("work leads primary/0");
+            });
+            assertThat(events).endsWith("work releases primary/0", "server stops");
+        }
+    }
+
+    @Test
+    void anApplicationWithItsOwnMemberAndNoWorkloadManagesThatMember() {
+        withoutCustomizer
+                .withBean(Muster.class, () -> Muster.builder().dev().join())
+                .withBean(Router.class)
+                .run(application -> assertThat(application).hasNotFailed().doesNotHaveBean(MemberLifecycle.class));
+    }
+
     @Test
     void nothingJoinsWithoutAWorkloadOrWhenItIsTurnedOff() {
+        applications
+                .withBean(MayRoute.class)
+                .run(application -> assertThat(application).doesNotHaveBean(Muster.class));
         applications.run(application -> assertThat(application).doesNotHaveBean(Muster.class));
         applications
                 .withPropertyValues("muster.enabled=false")
