@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 /** What the release on the class path offers. The applications leave out the rest. */
 final class Api {
     static final boolean HAS_CHECKPOINTS = has(Ownership.class, "saveCheckpoint");
+    static final boolean HAS_ELECTIONS = has(Muster.class, "enter");
     static final boolean HAS_GATE = has(Muster.class, "rolloutProblem");
     static final boolean HAS_JOB_LIST = has(MusterAdmin.class, "listJobs");
     static final boolean HAS_SINGLETONS = has(Muster.Builder.class, "singleton");

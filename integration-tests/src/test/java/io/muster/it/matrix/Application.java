@@ -44,6 +44,11 @@ abstract class Application {
         return false;
     }
 
+    /** True if its first entry creates the resource, and it stays with a healthy owner. */
+    boolean isElection() {
+        return false;
+    }
+
     boolean isServed() {
         return ledger.owners().size() == spec.partitions();
     }

@@ -61,6 +61,9 @@ final class Applications {
         if (Api.HAS_SINGLETONS) {
             rows.add(new CalendarJob());
         }
+        if (Api.HAS_ELECTIONS) {
+            rows.add(new Election());
+        }
         if (event == Event.JOIN) { // in a drain or a stop, its calls time out: see docs/hand-overs.md
             rows.add(callsInGuards());
         }

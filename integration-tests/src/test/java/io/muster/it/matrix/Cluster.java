@@ -198,7 +198,9 @@ final class Cluster implements AutoCloseable {
     /** Also creates the resources, because 0.3.0 can refuse a declaration while it founds the cluster. */
     void awaitFirstOwners() {
         await("all nodes are ready", () -> nodes().stream().allMatch(Node::isReady));
-        applications.forEach(each -> Answers.await(admin.ensureResource(each.name, each.spec)));
+        applications.stream()
+                .filter(each -> !each.isElection())
+                .forEach(each -> Answers.await(admin.ensureResource(each.name, each.spec)));
         await("all partitions are served", () -> applications.stream().allMatch(Application::isServed));
     }
 

@@ -84,6 +84,11 @@ enum Event {
         return this == FIRST_START || this == PAUSE;
     }
 
+    /** True if it leaves every owner healthy and in service. */
+    boolean onlyRebalances() {
+        return this == JOIN || this == HOT_PARTITION;
+    }
+
     int voters() {
         return this == FIRST_START ? 1 : 3;
     }

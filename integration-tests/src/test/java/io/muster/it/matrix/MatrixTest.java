@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -83,6 +84,17 @@ class MatrixTest {
         } finally {
             process.destroyForcibly();
         }
+    }
+
+    @Test
+    @Tag("matrix")
+    void findsAnElectionThatHasLeftItsOwner() {
+        FakeOwnership owner = FakeOwnership.of("election", 0, 1);
+        assertThat(Trial.takenElections(new Election(), Map.of(0, owner))).isEmpty();
+
+        owner.handOver();
+
+        assertThat(Trial.takenElections(new Election(), Map.of(0, owner))).hasSize(1);
     }
 
     @Test

@@ -55,11 +55,18 @@ final class Node {
 
     /** Repeats a step on a thread of its own, until its ownership or the node ends. */
     Future<?> repeat(long delayMs, long pauseMs, Step step) {
+        return once(() -> {
+            for (work(delayMs); ; work(pauseMs)) {
+                step.run();
+            }
+        });
+    }
+
+    /** Runs a step on a thread of its own. The end of its ownership or of the node is no failure. */
+    Future<?> once(Step step) {
         return threads.submit(() -> {
             try {
-                for (work(delayMs); ; work(pauseMs)) {
-                    step.run();
-                }
+                step.run();
             } catch (Exception e) {
                 if (!(e instanceof NotOwnerException
                         || e.getCause() instanceof NotOwnerException

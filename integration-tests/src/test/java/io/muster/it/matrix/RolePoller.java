@@ -8,7 +8,7 @@ import io.muster.client.ResourceSpec;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** A framework's endpoint that runs from {@code lead} until {@code release} has stopped it, without any guard. */
+/** A framework's endpoint that runs from {@code lead} until {@code release} has stopped it, without any guard. It is the recipe of 0.5.0. */
 final class RolePoller extends Application {
     private final Set<Ownership> polling = ConcurrentHashMap.newKeySet();
 

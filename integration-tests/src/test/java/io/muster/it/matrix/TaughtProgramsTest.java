@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Each program of the README, the embedding page, the guides and the recipes has a row in the matrix that behaves like it. */
+/** Each program of the README, the pages on embedding and elections, the guides and the recipes has a row in the matrix that behaves like it. */
 class TaughtProgramsTest {
     private static final Path SOURCES = Path.of("src/test/java/io/muster/it/matrix");
 
@@ -39,12 +39,15 @@ class TaughtProgramsTest {
             Map.entry("recipes.md: Stores that lock", "locked-store"),
             Map.entry("recipes.md: End a frozen owner's connection", "slot-reader"),
             Map.entry("recipes.md: Confirm before acknowledging", "closes-store"),
-            Map.entry("recipes.md: Spring Integration's leader roles", "role-poller"),
+            Map.entry("recipes.md: Spring Integration's leader roles", "election"),
+            Map.entry("elections.md: Elections", "election"),
+            Map.entry("from-curator.md: LeaderLatch", "election"),
             Map.entry("recipes.md: A daily job", "daily-job"));
 
     /** The calls and callbacks that change how Muster treats a program. {@code .guard} also stands for its variants. */
     private static final List<String> TRAITS = List.of(
             ".guard",
+            ".enter(",
             ".hold(",
             ".periodic(",
             ".periodicWithCheckpoint(",
@@ -93,7 +96,8 @@ class TaughtProgramsTest {
 
     private static Map<String, String> programs() throws IOException {
         List<Path> pages = new ArrayList<>();
-        Stream.of("README.md", "docs/embedding.md", "docs/recipes.md").forEach(page -> pages.add(Path.of("..", page)));
+        Stream.of("README.md", "docs/embedding.md", "docs/elections.md", "docs/from-curator.md", "docs/recipes.md")
+                .forEach(page -> pages.add(Path.of("..", page)));
         try (Stream<Path> guides = Files.list(Path.of("../docs/guides"))) {
             guides.forEach(pages::add);
         }

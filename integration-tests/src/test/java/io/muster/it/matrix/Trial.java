@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -57,11 +56,8 @@ final class Trial {
         cluster.start(1, 2, 3);
         awaitRest();
         assertThat(problems).as("before the event").isEmpty();
-        Map<Application, Map<Integer, Ownership>> before = new HashMap<>();
-        for (Application application : cluster.applications) {
-            before.put(application, application.ledger.owners());
-            application.ledger.disturbances.clear();
-        }
+        Map<Application, Map<Integer, Ownership>> before = owners();
+        cluster.applications.forEach(application -> application.ledger.disturbances.clear());
 
         Runnable undo = event.happen(cluster);
         eventually(event.promises(Event.Kind.BALANCING) ? this::unevenness : Trial::unserved);
@@ -76,8 +72,10 @@ final class Trial {
             check(application -> harms(application, Measure.FAILED_REQUESTS, Measure.RELEASED_UNDER_ACTIONS));
         }
 
+        Map<Application, Map<Integer, Ownership>> healthy = event.onlyRebalances() ? before : owners();
         undo.run();
         awaitRest();
+        check(application -> takenElections(application, healthy.getOrDefault(application, Map.of())));
         if (event.promises(Event.Kind.NODE_BY_NODE)) {
             check(application -> harms(application, Measure.OVERLAPS, Measure.REPEATED_WORK));
             check(application -> application.hasOnlyShortActions()
@@ -86,6 +84,17 @@ final class Trial {
         }
         // A partition that is changing hands has no owner to read from. A lost write never returns.
         eventually(application -> unless(application.lostWrites() == 0, "acknowledged writes are lost"));
+    }
+
+    private Map<Application, Map<Integer, Ownership>> owners() {
+        return cluster.applications.stream().collect(Collectors.toMap(each -> each, each -> each.ledger.owners()));
+    }
+
+    /** Neither balancing nor a node that joins or returns may end these ownerships. */
+    static Stream<String> takenElections(Application application, Map<Integer, Ownership> healthy) {
+        return healthy.values().stream()
+                .filter(owner -> application.isElection() && !owner.isValid())
+                .map(owner -> "the election was taken from its healthy owner, node " + owner.nodeId());
     }
 
     /** Waits until the cluster is even and healthy, and every application has acknowledged another write. */
