@@ -78,7 +78,7 @@ export function partitionPage(resource, partition) {
       <p>Replicas: ${replicas(p)}</p>
       ${checkpoint ? html`<p>Checkpoint: ${count(checkpoint.sizeBytes, 'byte')}, written ${age(checkpoint.timestampMs)} ago</p>` : ''}
       ${p.minReady ? html`<p>A write needs ${p.minReady} ready. ${p.leader >= 0 && p.ready.length < p.minReady ? badge('bad', 'Writes are refused') : ''}</p>` : ''}
-      ${p.leader < 0 ? html`<p>Waits for: ${words(p.waitsFor)} ${joined(p.waitsForBrokers.map(brokerLink))}</p>` : ''}
+      ${p.leader < 0 ? html`<p>Waits for: ${p.election && p.dormant ? 'a candidate' : words(p.waitsFor)} ${joined(p.waitsForBrokers.map(brokerLink))}</p>` : ''}
       ${list([p.reason, leaderReason, movement].filter(Boolean))}`),
     isParked ? action('Release', `muster partitions release ${resource}/${partition}`, 'ReleasePartition', {resource, partition}) : ''),
     card('replicas', 'Replicas', 'wide', answered(explanation, reply => replicaTable(reply.partition))),

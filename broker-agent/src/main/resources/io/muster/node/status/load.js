@@ -27,6 +27,13 @@ function isUneven(capacities, counts) {
   return false;
 }
 
+/** The capacities without the brokers that are above their share only by what balancing never moves. */
+function withoutFixed(capacities, counts, fixed) {
+  const unit = perCapacity(capacities, counts);
+  const rest = capacities.map((capacity, i) => Math.min(counts[i], fixed[i]) > capacity * unit ? 0 : capacity);
+  return sum(rest) < sum(capacities) ? withoutFixed(rest, counts, fixed) : capacities;
+}
+
 function shares(brokers, capacities, counts) {
   const unit = perCapacity(capacities, counts);
   return brokers.map((broker, i) => {
@@ -35,7 +42,7 @@ function shares(brokers, capacities, counts) {
   });
 }
 
-export function load({brokers, resources, weights}) {
+export function load({brokers, resources, weights, fixedReplicas = {}}) {
   const suffix = Object.keys(weights).length ? ' by weight' : '';
   const weighted = key => brokers.map(broker => Math.round((weights[broker.id] ?? broker)[key] * 10) / 10);
   const capacities = brokers.map(broker => brokerState(broker).tone === 'good' ? broker.capacity : 0);
@@ -45,11 +52,14 @@ export function load({brokers, resources, weights}) {
     ...resources.map(resource => ({key: `of:${resource.name}`, name: `Replicas of ${resource.name}`, counts: resource.replicas}))];
   const view = views.find(({key}) => key === choices().get('load')) ?? views[0];
   const rows = shares(brokers, capacities, view.counts);
-  const uneven = views.filter(({counts}) => isUneven(capacities, counts));
+  const fixed = brokers.map(broker => fixedReplicas[broker.id] ?? 0);
+  const skewed = views.filter(({counts}) => isUneven(capacities, counts));
+  const uneven = skewed.filter(({key, counts}) => key.startsWith('of:') || isUneven(withoutFixed(capacities, counts, fixed), counts));
+  const scope = skewed.length ? 'apart from elections and dormant resources, which balancing never moves' : 'by broker and resource';
   const out = rows.filter(({level}) => level === 'out').length;
   return card('load', 'Load', '', html`
     <p>${uneven.length ? html`${badge('warn', 'Uneven')} ${uneven.map(({name}) => name).slice(0, 3).join(', ')}`
-      : html`${badge('good', 'Even')} ${out ? html`among ${rows.length - out}; ${badge('warn', `${out} not taking work`)}` : 'by broker and resource'}`}</p>
+      : html`${badge('good', 'Even')} ${out ? html`among ${rows.length - out}; ${badge('warn', `${out} not taking work`)}` : scope}`}</p>
     ${rows.length <= BARS_MAX ? bars(rows) : tiles(rows)}`, html`
     <select aria-label="Measure" @change=${e => choose('load', e.target.value)}>
       ${views.map(({key, name}) => html`<option value=${key} .selected=${key === view.key}>${name}</option>`)}

@@ -11,7 +11,8 @@ const TONES = {SERVED: 'good', SERVING: 'good', STANDBY: 'good', UNSERVED: 'bad'
 const stateBadge = state => badge(TONES[state] ?? 'warn', words(state));
 
 /** @param {Message} partition */
-export const service = ({observed}) => [stateBadge(observed?.service ?? 'UNKNOWN'), observed?.underReplicated ? badge('warn', 'under-replicated') : ''];
+export const service = ({observed, dormant}) =>
+  [stateBadge(dormant ? 'DORMANT' : observed?.service ?? 'UNKNOWN'), observed?.underReplicated ? badge('warn', 'under-replicated') : ''];
 
 /** @param {Message} replica */
 const progress = ({preparedPercent, lag}) =>

@@ -20,8 +20,9 @@ function health(resource) {
   const problem = (tone, partitions, text, show) =>
     partitions && html`<a class="badge ${tone}" href="#/resources/${encodeURIComponent(resource.name)}?show=${show}">${number(partitions)} ${text}</a>`;
   const badges = [
-    resource.paused && badge('warn', 'paused'), resource.plannedPartitions && badge('warn', 'resizing'),
-    problem('bad', unserved, 'unserved', 'unserved'), !resource.paused && problem('bad', resource.leaderless, 'without a leader', 'leaderless'),
+    resource.paused && badge('warn', 'paused'), resource.dormant && badge('warn', 'dormant'), resource.plannedPartitions && badge('warn', 'resizing'),
+    problem('bad', unserved, 'unserved', 'unserved'),
+    !resource.paused && !resource.dormant && problem('bad', resource.leaderless, 'without a leader', 'leaderless'),
     problem('bad', failing, 'failing', 'failing'), problem('bad', stuck, 'stuck', 'failing'),
     resource.observed?.failingJobs && html`<a class="badge warn" href="#/jobs?resource=${encodeURIComponent(resource.name)}">job failing</a>`,
     problem('bad', resource.belowMinReady, 'below minimum', 'underReplicated'),

@@ -13,9 +13,11 @@ import java.util.StringJoiner;
 public final class ServicePrinter {
     private ServicePrinter() {}
 
-    /** "served", "unserved", "paused" or "unknown". */
+    /** "served", "unserved", "paused", "dormant" or "unknown". */
     public static String service(PartitionInfo partition) {
-        return Labels.words(partition.getObserved().getService());
+        return partition.getDormant()
+                ? "dormant"
+                : Labels.words(partition.getObserved().getService());
     }
 
     /** Why a partition needs attention, as in "failing on 2: IOException; under-replicated"; empty if it does not. */

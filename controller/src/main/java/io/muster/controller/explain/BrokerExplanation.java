@@ -4,6 +4,7 @@ import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.operation.OperationProgress;
 import io.muster.controller.placement.BrokerIndex;
+import io.muster.controller.placement.Candidacies;
 import io.muster.controller.placement.Question;
 import io.muster.controller.placement.ReplicaPlacement;
 import io.muster.controller.placement.Rollout;
@@ -57,6 +58,7 @@ public final class BrokerExplanation {
                 image.partitionsOn(id).filter(state -> state.isRemoving(id)).count();
         int preferred = (int) image.partitionsOn(id)
                 .filter(state -> state.leader() != id && state.replica(0) == id)
+                .filter(state -> !Candidacies.isElection(image, state.resource()))
                 .count();
         if (coming > 0) {
             reasons.add(
@@ -69,6 +71,16 @@ public final class BrokerExplanation {
             reasons.add("It is the preferred leader of " + Sentences.count(preferred, "partition")
                     + " with another leader or none; they return when it is ready, a few at a time.");
         }
+    }
+
+    private static String election(MetadataImage image, Broker broker, Resource resource) {
+        String name = resource.name();
+        if (image.partitionAt(resource.slotOf(0)).leader() == broker.id()) {
+            return "It owns the election " + name + ", which balancing never moves.";
+        }
+        return broker.isLive() && broker.hasCode(resource)
+                ? "It is a waiting candidate in the election " + name + "."
+                : "It is no candidate in the election " + name + ".";
     }
 
     private static void addShares(MetadataImage image, BrokerIndex brokers, Broker broker, List<String> reasons) {
@@ -84,7 +96,9 @@ public final class BrokerExplanation {
             }
             boolean holds = image.work(broker.id()).replicasIn(resource) > 0;
             String objection = brokers.objection(Question.RECEIVE, index, resource);
-            if (!holds && !objection.isEmpty()) {
+            if (Candidacies.isElection(image, resource)) {
+                reasons.add(election(image, broker, resource));
+            } else if (!holds && !objection.isEmpty()) {
                 reasons.add("It holds no replicas of " + resource.name() + ": " + objection + ".");
             } else if (resource.affinity().isColocated()) {
                 String other = image.resource(resource.affinity().colocatedWith())

@@ -34,6 +34,7 @@ public final class PartitionExplanation {
     private final BrokerIndex brokers;
     private final ReplicaPlacement placement;
     private final @Nullable PartitionState anchor;
+    private final boolean isElection;
 
     public PartitionExplanation(MetadataImage image, PartitionState state, DecisionContext context) {
         this.image = image;
@@ -43,6 +44,7 @@ public final class PartitionExplanation {
         this.brokers = context.brokers(image);
         this.placement = new ReplicaPlacement(image, brokers, state);
         this.anchor = Colocation.anchor(image, state);
+        this.isElection = Candidacies.isElection(image, state.resource());
     }
 
     /** The reply, without the partition itself and without brokers. */
@@ -68,6 +70,9 @@ public final class PartitionExplanation {
         if (retry != PartitionState.NONE) {
             return head + "and broker " + retry + ", which has never served this resource, is being tried with it.";
         }
+        if (isElection) {
+            return "Broker " + leader + " owns the election.";
+        }
         if (leader == preferred) {
             // This is not why it got the partition: a successor becomes the first replica when the lost one is
             // replaced.
@@ -92,7 +97,7 @@ public final class PartitionExplanation {
                     + WaitingMoves.remedy(state);
         }
         if (Dormancy.isDormant(image, state)) {
-            return "It is dormant: no running broker has its code or has entered its election.";
+            return "It is dormant: no running broker has " + (isElection ? "entered its election." : "its code.");
         }
         if (Blocker.blocksMoves(image, state)) {
             return "It does not move: " + Blocker.of(image, state).explain(state) + ".";
@@ -213,18 +218,19 @@ public final class PartitionExplanation {
         if (state.isRemoving(broker)) {
             return "It drops its replica when another broker's is ready.";
         }
-        if (Candidacies.isElection(image, state.resource())) {
+        if (isElection) {
             return brokers.handlesById(broker, state.resource())
                     ? "It has entered the election."
-                    : "It has not entered the election, and only holds its place.";
+                    : "It has not entered the election; its replica is a placeholder.";
         }
         return Sentences.begin(placement.share(broker))
                 + (state.isReady(broker) ? "." : "; its replica is not ready yet.");
     }
 
     private String whyNot(int broker) {
-        if (Candidacies.of(image, state.resource()).contains(broker) && state.leader() != PartitionState.NONE) {
-            return "It has entered the election, and waits while broker " + state.leader() + " owns it.";
+        if (Candidacies.of(image, state.resource()).contains(broker)) {
+            return "It has entered the election, and waits"
+                    + (state.leader() == PartitionState.NONE ? "." : " while broker " + state.leader() + " owns it.");
         }
         if (brokers.recentFailures().avoids(broker)) {
             return "It " + Reasons.AVOIDED + ".";

@@ -3,6 +3,8 @@ package io.muster.controller.forecast;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.operation.OperationProgress;
+import io.muster.controller.placement.Candidacies;
+import io.muster.controller.placement.Dormancy;
 import io.muster.controller.placement.FinalReplicas;
 import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.OperationRecord;
@@ -68,6 +70,9 @@ final class Comparison {
             PartitionState is = after.partitionAt(resource.slotOf(p));
             if (was.leader() != is.leader() && was.leader() != PartitionState.NONE && !isUnled(is)) {
                 reply.setLeaderChanges(reply.getLeaderChanges() + 1);
+            }
+            if (Dormancy.isDormant(after, is) && Candidacies.isElection(after, resource)) {
+                continue; // its replica is a placeholder on a broker that has not entered
             }
             int[] old = FinalReplicas.of(was);
             int[] now = FinalReplicas.of(is);

@@ -7,6 +7,7 @@ import io.muster.controller.decide.operation.OperationProgress;
 import io.muster.controller.decide.resource.CreateResource;
 import io.muster.controller.liveness.BrokerLiveness;
 import io.muster.controller.observed.Observation;
+import io.muster.controller.placement.Dormancy;
 import io.muster.log.v1.OperationRecord;
 import io.muster.metadata.image.BrokerWork;
 import io.muster.metadata.image.Generation;
@@ -87,6 +88,9 @@ public final class View {
             info.setPlannedPartitions(resource.planned());
         }
         info.addAllCandidates(Candidacies.of(image, resource));
+        if (resource.isOptional() && Dormancy.isDormant(image, image.partitionAt(resource.slotOf(0)))) {
+            info.setDormant(true);
+        }
         if (image.checkpoints().anyIn(resource)) {
             info.setHasCheckpoints(true);
         }
@@ -121,6 +125,12 @@ public final class View {
         PartitionInfo.Builder info = assignment(observation.image(), state);
         if (info.getReason().isEmpty()) {
             info.setReason(observation.recentFailures().leadFailures(state).reason());
+        }
+        if (Candidacies.isElection(observation.image(), state.resource())) {
+            info.setElection(true);
+        }
+        if (Dormancy.isDormant(observation.image(), state)) {
+            info.setDormant(true);
         }
         return info.setObserved(observation.status(state)).build();
     }

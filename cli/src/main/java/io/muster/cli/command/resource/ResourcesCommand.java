@@ -301,6 +301,9 @@ public final class ResourcesCommand extends GroupCommand {
                     .add("ApartFrom", r.getApartFrom())
                     .add("RequiredTags", Labels.show(new TreeMap<>(r.getRequiredTagsMap())))
                     .add("Properties", Labels.show(new TreeMap<>(r.getPropertiesMap())));
+            if (r.getDormant()) {
+                facts.add("Dormant", "yes");
+            }
             if (r.getCandidatesCount() > 0) {
                 facts.add("Candidates", r.getCandidatesList().stream().map(String::valueOf).collect(Collectors.joining(", ")));
             }

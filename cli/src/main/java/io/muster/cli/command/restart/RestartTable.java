@@ -31,7 +31,7 @@ final class RestartTable {
                 .number("LEADS", row -> row.broker().getLeaders())
                 .print(out, rows);
         out.println();
-        out.println("Leaderships that move away and back, once each: " + plan.leaderships());
+        out.println("Leaderships to hand over: " + plan.leaderships());
         plan.problems().forEach(problem -> out.println("Cannot start: " + problem));
     }
 

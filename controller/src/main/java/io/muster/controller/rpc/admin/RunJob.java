@@ -72,7 +72,7 @@ record RunJob(RunJobRequest request, String obstacle) implements AdminCommand<Ch
                             + state.resource().name() + "' first");
         }
         if (activity == Activity.DORMANT) {
-            throw refusal(state, "it is dormant. Start a node that has its code");
+            throw refusal(state, "it is dormant. Start a node that has its code or enters its election");
         }
         if (!jobs.isJob(state)) {
             throw refusal(state, "no owner has reported a periodic job for it. 'muster jobs list' shows all jobs");

@@ -11,6 +11,7 @@ import io.muster.controller.liveness.BrokerLiveness;
 import io.muster.controller.liveness.LivenessSettings;
 import io.muster.controller.observed.Observation;
 import io.muster.controller.observed.ServiceHistory;
+import io.muster.controller.placement.Candidacies;
 import io.muster.controller.placement.Dormancy;
 import io.muster.controller.rpc.View;
 import io.muster.controller.rpc.history.RecentChanges;
@@ -46,6 +47,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The cluster at a glance. It listens to the log on every voter, so a new controller knows the recent past and since when something is
@@ -192,6 +194,9 @@ public final class StatusSummary implements LogListener {
         dormant.stream()
                 .limit(RESOURCES_SHOWN)
                 .forEach(state -> status.addDormantResources(state.resource().name()));
+        Stream.concat(dormant.stream(), Candidacies.slots(image).distinct().mapToObj(image::partitionAt))
+                .flatMapToInt(state -> IntStream.of(state.replicas()))
+                .forEach(id -> status.putFixedReplicas(id, status.getFixedReplicasOrDefault(id, 0) + 1));
         int[] brokers =
                 status.getBrokersList().stream().mapToInt(BrokerInfo::getId).toArray();
         for (Resource resource : image.resourceIndex().largest(RESOURCES_SHOWN)) {

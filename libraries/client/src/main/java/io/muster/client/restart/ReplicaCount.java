@@ -50,6 +50,9 @@ final class ReplicaCount {
                 && partition.getObserved().getService() == PartitionStatus.Service.SERVED) {
             of(served, partition.getResource()).set(partition.getPartition());
         }
+        if (partition.getElection()) {
+            return; // it does not return, and the new process need not enter it
+        }
         leadsAny |= partition.getLeader() == broker;
         isAddingAny |= partition.getAddingList().contains(broker)
                 && !partition.getReadyList().contains(broker);
@@ -123,6 +126,7 @@ final class ReplicaCount {
         return byResource.computeIfAbsent(resource, unused -> new BitSet());
     }
 
+    /** Elections do not count. */
     boolean leadsAny() {
         return leadsAny;
     }

@@ -143,7 +143,7 @@ public record RestartPlan(List<List<BrokerInfo>> batches, List<String> problems,
                 + (reason.isEmpty() || broker.getState() == BrokerState.UNFENCED ? "" : " (" + reason + ")");
     }
 
-    /** Leaderships that leave their broker before it restarts, and return to it afterwards. */
+    /** Leaderships that leave their broker before it restarts, and return to it afterwards unless they are elections. */
     public int leaderships() {
         return batches.stream()
                 .flatMap(List::stream)
