@@ -33,7 +33,7 @@ public class ElectionPagesTest {
                 static Candidacy latch(Muster muster, Cleanup cleanup) { %s return latch; }
                 static long compacted;
                 static boolean hasWork() { return compacted == 0; }
-                static void compact(long epoch) { compacted = epoch; }
+                static long compact(long epoch) { return compacted = epoch; }
                 static long compactor(Muster muster) throws Exception { compacted = 0; %s return compacted; }
             }
             """;
