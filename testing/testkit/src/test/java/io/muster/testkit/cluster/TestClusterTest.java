@@ -110,6 +110,35 @@ class TestClusterTest {
         }
     }
 
+    @MusterTest(nodes = 3)
+    void anEntrySurvivesTheCrashOfTheControllerAndOfTheOwner(TestCluster cluster) {
+        cluster.joinAll();
+        int controller = cluster.controller();
+        int first = controller % 3 + 1;
+        int second = first % 3 + 1;
+        cluster.member(first).enter("primary", new Orders(first));
+        assertThat(cluster.leaderOf("primary", 0)).isEqualTo(first);
+        assertThat(cluster.toString()).contains("leads primary/0");
+        cluster.member(second).enter("primary");
+        cluster.await("both have entered", () -> candidates(cluster).size() == 2);
+
+        cluster.kill(controller);
+        cluster.restart(controller);
+        cluster.awaitActive();
+        assertThat(candidates(cluster)).containsExactlyInAnyOrder(first, second);
+        assertThat(cluster.leaderOf("primary", 0)).isEqualTo(first);
+
+        cluster.kill(first);
+        assertThat(cluster.leaderOf("primary", 0)).isEqualTo(second);
+        assertThat(calls).endsWith(first + " leads", first + " releases");
+    }
+
+    private static List<Integer> candidates(TestCluster cluster) {
+        return Answers.await(cluster.admin().describeResource("primary"))
+                .getResource()
+                .getCandidatesList();
+    }
+
     @Test
     void aWaitThatFailsShowsTheCluster() {
         try (TestCluster cluster = TestCluster.of(3)) {
