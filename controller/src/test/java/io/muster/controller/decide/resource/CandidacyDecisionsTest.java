@@ -1,0 +1,387 @@
+package io.muster.controller.decide.resource;
+
+import static io.muster.metadata.image.PartitionState.NONE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.muster.controller.decide.Decider;
+import io.muster.controller.decide.Voters;
+import io.muster.controller.decide.cluster.Bootstrap;
+import io.muster.controller.decide.handover.ReassignPartition;
+import io.muster.controller.decide.membership.UnfenceBroker;
+import io.muster.controller.decide.operation.SetCordon;
+import io.muster.controller.decide.operation.StartOperation;
+import io.muster.controller.decide.operation.StopCheck;
+import io.muster.controller.placement.CopyReports;
+import io.muster.controller.placement.Dormancy;
+import io.muster.controller.placement.Evidence;
+import io.muster.controller.placement.Rollout;
+import io.muster.log.v1.Batch;
+import io.muster.log.v1.OperationKind;
+import io.muster.log.v1.Record;
+import io.muster.metadata.image.ImageLoader;
+import io.muster.metadata.image.ImageWriter;
+import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.broker.BrokerLimits;
+import io.muster.metadata.image.broker.HandledResources;
+import io.muster.metadata.record.DownConverter;
+import io.muster.rpc.v1.AlterResourceRequest;
+import io.muster.rpc.v1.DeleteResourceRequest;
+import io.muster.rpc.v1.EntryRef;
+import io.muster.rpc.v1.ReassignPartitionRequest;
+import io.muster.rpc.v1.SetBrokerCordonRequest;
+import io.muster.rpc.v1.StartOperationRequest;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The controller's side of docs/elections.md, on three brokers that handle all resources. */
+class CandidacyDecisionsTest {
+    private static final String NAME = "primary";
+    private static final List<String> MANY =
+            IntStream.range(0, 9).mapToObj(i -> "role-" + i).toList();
+
+    private Decider decider = Decider.cluster(0);
+
+    @BeforeEach
+    void joinBrokers() {
+        IntStream.rangeClosed(1, 3).forEach(id -> join(id, "v1"));
+    }
+
+    private void join(int id, String version) {
+        decider.join(Decider.record(id, "", 100, "i" + decider.image().nextOffset()).toBuilder()
+                .setWorkload(HandledResources.ALL.toRecord())
+                .setApplicationVersion(version)
+                .build());
+    }
+
+    private static EntryRef entry(String name, long id) {
+        return EntryRef.newBuilder().setName(name).setId(id).build();
+    }
+
+    /** Returns the refusal. */
+    private String enter(int broker, String name, long id) {
+        return decider.run(new EnterElection(broker, decider.epoch(broker), entry(name, id)));
+    }
+
+    private void enter(int... brokers) {
+        IntStream.of(brokers).forEach(id -> assertThat(enter(id, NAME, 1)).isEmpty());
+    }
+
+    private boolean leave(int broker, String name, long id) {
+        return decider.run(new LeaveElections(broker, decider.epoch(broker), List.of(entry(name, id))));
+    }
+
+    private PartitionState election() {
+        return decider.partition(NAME, 0);
+    }
+
+    private void cordon(int id) {
+        decider.run(new SetCordon(
+                SetBrokerCordonRequest.newBuilder().setId(id).setCordoned(true).build()));
+    }
+
+    private void alter(AlterResourceRequest.Builder change) {
+        decider.run(AlterResource.of(change.setName(NAME).build()));
+    }
+
+    private void pin(int broker) {
+        decider.run(new ReassignPartition(ReassignPartitionRequest.newBuilder()
+                .setResource(NAME)
+                .addReplicas(broker)
+                .build()));
+    }
+
+    private static StartOperationRequest.Builder operation(OperationKind kind, int broker) {
+        return StartOperationRequest.newBuilder().setKind(kind).addBrokers(broker);
+    }
+
+    private void start(StartOperationRequest.Builder operation) {
+        decider.run(new StartOperation(operation.build()));
+    }
+
+    /** Broker 1 owns {@link #MANY}, and the others wait for them. */
+    private void enterMany() {
+        IntStream.rangeClosed(1, 3).forEach(id -> MANY.forEach(name -> enter(id, name, 1)));
+    }
+
+    private void assertNoElectionMoves() {
+        List<String> before = owners();
+        decider.settle();
+        assertThat(owners()).isEqualTo(before);
+    }
+
+    private List<String> owners() {
+        return decider.partitions().stream()
+                .filter(state -> state.resource().isOptional())
+                .map(state -> state.name() + " on " + state.leader() + " at " + state.leaderEpoch())
+                .toList();
+    }
+
+    @Test
+    void balancingMovesNoElection() {
+        enterMany();
+        decider.create("orders", 9, 1);
+
+        assertNoElectionMoves();
+        assertThat(MANY).allMatch(name -> decider.partition(name, 0).leader() == 1);
+    }
+
+    @Test
+    void loadBalancingMovesNoElection() {
+        enterMany();
+        decider.create("orders", 9, 1);
+        decider.reportLoads(state -> state.resource().isOptional() ? 800 : 100);
+
+        assertNoElectionMoves();
+        assertThat(decider.image().work(1).replicasIn(decider.partition("orders", 0).resource()))
+                .as("the other work makes room")
+                .isZero();
+    }
+
+    @Test
+    void aRolloutMovesNoElection() {
+        enterMany();
+        decider.advance(60_000);
+        decider.kill(3);
+        join(3, "v2");
+        join(4, "v2");
+        MANY.forEach(name -> List.of(3, 4).forEach(id -> enter(id, name, 1)));
+        assertThat(Rollout.of(decider.image()).isActive()).isTrue();
+
+        assertNoElectionMoves();
+    }
+
+    @Test
+    void anElectionDoesNotReturnToItsPinnedBroker() {
+        enter(1, 2);
+        pin(1);
+        leave(1, NAME, 1);
+        decider.settle();
+        enter(1, NAME, 2);
+
+        assertNoElectionMoves();
+        assertThat(election().leader()).isEqualTo(2);
+    }
+
+    @Test
+    void aReassignmentMovesIt() {
+        enter(1, 2);
+        pin(2);
+        decider.settle();
+
+        assertThat(election().leader()).isEqualTo(2);
+    }
+
+    @Test
+    void anElectionDoesNotReturnToItsPreferredReplica() {
+        enter(1, 2);
+        alter(AlterResourceRequest.newBuilder().setReplicas(2));
+        decider.settle();
+        decider.kill(1);
+        decider.run(new UnfenceBroker(1, decider.epoch(1), "it is back"));
+        decider.agentsWork();
+        assertThat(election().replicas()).containsExactly(1, 2);
+        assertThat(election().isReady(1)).isTrue();
+
+        assertNoElectionMoves();
+        assertThat(election().leader()).isEqualTo(2);
+    }
+
+    @Test
+    void repeatedAndLateRequestsChangeNothing() {
+        enter(1, NAME, 2);
+        long offset = decider.image().nextOffset();
+
+        assertThat(enter(1, NAME, 2)).isEmpty();
+        assertThat(enter(1, NAME, 1)).isEmpty();
+        assertThat(leave(1, NAME, 1)).isFalse();
+        assertThat(leave(2, NAME, 2)).isFalse();
+        assertThat(decider.image().nextOffset()).isEqualTo(offset);
+
+        assertThat(leave(1, NAME, 2)).isTrue();
+        assertThat(leave(1, NAME, 2)).isFalse();
+        assertThat(election().releasing()).isEqualTo(1);
+    }
+
+    @Test
+    void anEntryThatOvertakesTheLeaveRevokesAndYields() {
+        enter(1, 2);
+
+        enter(1, NAME, 2);
+        assertThat(election().releasing()).isEqualTo(1);
+        assertThat(leave(1, NAME, 1)).isFalse();
+        decider.settle();
+
+        assertThat(election().leader()).isEqualTo(2);
+        assertThat(decider.broker(1).entries()).isEqualTo(Map.of(NAME, 2L));
+    }
+
+    @Test
+    void theRequestsOfAnEarlierProcessAreRejected() {
+        enter(1);
+        long oldEpoch = decider.epoch(1);
+        decider.kill(1);
+        join(1, "v1");
+        assertThat(decider.broker(1).entries()).isEmpty();
+
+        assertThatThrownBy(() -> decider.run(new EnterElection(1, oldEpoch, entry(NAME, 2))))
+                .hasMessageContaining("epoch");
+        assertThat(Dormancy.isDormant(decider.image(), election())).isTrue();
+    }
+
+    @Test
+    void aBrokerHasALimitedNumberOfEntries() {
+        for (int i = 0; i < BrokerLimits.ENTRIES_MAX; i++) {
+            assertThat(enter(1, "role-" + i, 1)).isEmpty();
+        }
+
+        assertThat(enter(1, NAME, 1)).contains("cannot enter the election primary", "256 elections");
+        assertThat(enter(1, "role-0", 2)).as("it replaces an entry").isEmpty();
+        leave(1, "role-1", 1);
+        assertThat(enter(1, NAME, 1)).isEmpty();
+    }
+
+    @Test
+    void aClusterHasALimitedNumberOfNames() {
+        for (int i = 0; i < EnterElection.NAMES_MAX; i++) {
+            assertThat(enter(1, "role-" + i, 1)).isEmpty();
+            leave(1, "role-" + i, 1);
+        }
+
+        assertThat(enter(2, NAME, 1)).contains("2000 elections and singletons", "muster resources delete");
+        assertThat(enter(2, "role-0", 1)).as("an existing name").isEmpty();
+        delete("role-1");
+        assertThat(enter(2, NAME, 1)).isEmpty();
+    }
+
+    private void delete(String name) {
+        decider.run(new DeleteResource(
+                DeleteResourceRequest.newBuilder().setName(name).build()));
+    }
+
+    @Test
+    void levelEightRefusesEveryEntry() {
+        decider = new Decider();
+        decider.run(new Bootstrap("cluster-a", 0, 8, null));
+        join(1, "v1");
+        long offset = decider.image().nextOffset();
+
+        assertThat(enter(1, NAME, 1)).contains("needs format level 9", "muster features finalize");
+        assertThat(decider.image().nextOffset()).isEqualTo(offset);
+    }
+
+    @Test
+    void aDeletionEndsTheEntriesOfAFencedBroker() {
+        enter(1);
+        enter(1, "other", 2);
+        assertThatThrownBy(() -> delete(NAME)).hasMessageContaining("an election that broker 1 entered");
+        decider.kill(1);
+        decider.reports(new Silence(), CopyReports.ASSUMED);
+
+        delete(NAME);
+
+        assertThat(decider.broker(1).entries()).isEqualTo(Map.of("other", 2L));
+    }
+
+    private static final class Silence implements Evidence {
+        @Override
+        public boolean isResponding(int broker) {
+            return false;
+        }
+
+        @Override
+        public boolean confirmsCopy(PartitionState partition, int broker) {
+            return false;
+        }
+    }
+
+    @Test
+    void aSnapshotKeepsTheEntries() {
+        enter(1, NAME, 7);
+        enter(2, NAME, 3);
+        decider.kill(2);
+
+        assertThat(decider.reloaded().brokerStream().map(broker -> broker.entries()))
+                .containsExactly(Map.of(NAME, 7L), Map.of(NAME, 3L), Map.of());
+    }
+
+    @Test
+    void aReaderOfLevelEightGetsTheOwnerAndNoEntries() {
+        enter(1, 2);
+        leave(1, NAME, 1);
+        decider.settle();
+        DownConverter converter = DownConverter.to(8);
+
+        MetadataImage replayed = MetadataImage.EMPTY;
+        for (Batch batch : decider.since(0)) {
+            Batch converted = converter.convert(batch);
+            assertThat(converted.getRecordsList()).noneMatch(Record::hasCandidacy);
+            replayed = replayed.apply(converted).after();
+        }
+        ImageLoader loader = new ImageLoader(converter.convert(ImageWriter.header(decider.image())));
+        ImageWriter.write(decider.image(), chunk -> converter.convert(chunk).ifPresent(loader::add));
+
+        assertThat(List.of(replayed, loader.finish())).allSatisfy(image -> {
+            assertThat(image.nextOffset()).isEqualTo(decider.image().nextOffset());
+            assertThat(image.partitionAt(election().slot()).leader()).isEqualTo(2);
+            assertThat(image.brokerStream()).allMatch(broker -> broker.entries().isEmpty());
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"DRAIN", "DRAIN_LEADERS", "DECOMMISSION"})
+    void aDrainNeedsAnotherOpenCandidate(OperationKind kind) {
+        enter(1, 2);
+        cordon(2);
+        assertThatThrownBy(() -> start(operation(kind, 1)))
+                .hasMessageContainingAll("broker 1 owns the election primary", "--as-far-as-possible");
+
+        enter(3);
+        start(operation(kind, 1));
+        decider.settle();
+
+        assertThat(election().leader()).isEqualTo(3);
+        assertThat(decider.image().operations().open()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"DRAIN", "DRAIN_LEADERS", "DECOMMISSION", "MAINTENANCE"})
+    void aSoleCandidateKeepsTheNameThroughAPartialDrain(OperationKind kind) {
+        enter(1);
+        start(operation(kind, 1).setDurationMs(60_000).setAsFarAsPossible(kind != OperationKind.MAINTENANCE));
+
+        assertNoElectionMoves();
+        assertThat(new StopCheck(decider.image(), Voters.NONE, Set.of(1), decider.context()).reasons())
+                .isEmpty();
+    }
+
+    @Test
+    void aCordonedBrokerIsTheLastChoice() {
+        cordon(1);
+        enter(1);
+        assertThat(election().leader()).as("it creates the name").isEqualTo(1);
+        enter(2, 3);
+        assertNoElectionMoves();
+
+        leave(1, NAME, 1);
+        decider.settle();
+        enter(1, NAME, 2);
+        for (int left = 0; left < 2; left++) {
+            assertThat(election().leader()).isIn(2, 3);
+            leave(election().leader(), NAME, 1);
+            decider.settle();
+        }
+        assertThat(election().leader()).as("it is the only candidate").isEqualTo(1);
+
+        leave(1, NAME, 2);
+        decider.settle();
+        assertThat(election().leader()).isEqualTo(NONE);
+    }
+}
