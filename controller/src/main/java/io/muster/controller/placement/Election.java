@@ -9,7 +9,7 @@ public enum Election {
     /** Replicas that have all the data. */
     CLEAN(PLANNED, Candidates.READY_LAST_RESORT, Candidates.ELIGIBLE, Candidates.ELIGIBLE_LAST_RESORT),
     /** A stateless partition without a ready replica. */
-    STATELESS(Candidates.STATELESS, Candidates.ADOPTER, Candidates.STATELESS_LAST_RESORT, Candidates.ENTERED),
+    STATELESS(Candidates.STATELESS, Candidates.ADOPTER, Candidates.ENTERED, Candidates.STATELESS_LAST_RESORT, Candidates.ENTERED_LAST_RESORT),
     FAILOVER(CLEAN, STATELESS.order),
     /** The broker that prepares a stateless partition while its leader still serves it. */
     WARM_UP(Candidates.STATELESS, Candidates.STATELESS_NEW_HOST),
@@ -33,8 +33,10 @@ public enum Election {
         STATELESS_NEW_HOST,
         /** The same, unless they wait after a mass failure. */
         ADOPTER,
-        /** Brokers that have entered the partition's election. They have asked for it, so they qualify even as a last resort. */
+        /** Brokers that have entered the partition's election. They do not wait after a mass failure. */
         ENTERED,
+        /** They have asked for the partition, so they get its replica even as a last resort. */
+        ENTERED_LAST_RESORT,
         /** Replicas that are not being added. */
         STALE,
         STALE_LAST_RESORT,

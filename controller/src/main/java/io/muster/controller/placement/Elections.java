@@ -66,7 +66,8 @@ public final class Elections {
             case STATELESS_LAST_RESORT -> best(state, stateless, except, lastResort);
             case STATELESS_NEW_HOST -> state.resource().isDurable() ? NONE : newHost(state, except);
             case ADOPTER -> state.resource().isDurable() || !mayAdopt.getAsBoolean() ? NONE : newHost(state, except);
-            case ENTERED -> entered(state, except);
+            case ENTERED -> entered(state, except, lead);
+            case ENTERED_LAST_RESORT -> entered(state, except, lastResort);
             case STALE -> best(state, all & ~state.addingMask(), except, lead);
             case STALE_LAST_RESORT -> best(state, all & ~state.addingMask(), except, lastResort);
             case PARTIAL -> best(state, state.addingMask(), except, lead);
@@ -184,7 +185,8 @@ public final class Elections {
         }
         next = lessTried(state, next, best(Election.Candidates.STATELESS, state, failed));
         next = lessTried(state, next, best(Election.Candidates.ADOPTER, state, failed));
-        return lessTried(state, next, best(Election.Candidates.ENTERED, state, failed));
+        next = lessTried(state, next, best(Election.Candidates.ENTERED, state, failed));
+        return lessTried(state, next, best(Election.Candidates.ENTERED_LAST_RESORT, state, failed));
     }
 
     private int lessTried(PartitionState state, int first, int second) {
@@ -300,13 +302,16 @@ public final class Elections {
         return brokers.hasAnyRoom() ? newHost(state, except, b -> brokers.mayHost(b, state.resource())) : NONE;
     }
 
-    private int entered(PartitionState state, int except) {
+    private int entered(PartitionState state, int except, Question question) {
         if (!CodeTags.isSingleton(state.resource())) {
             return NONE;
         }
-        IntPredicate isAvailable = b -> b >= 0 && brokers.isAvailableCandidate(b, state.resource());
-        int open = newHost(state, except, isAvailable.and(b -> brokers.mayHost(b, state.resource())));
-        return open != NONE ? open : newHost(state, except, isAvailable);
+        return newHost(
+                state,
+                except,
+                b -> b >= 0
+                        && brokers.isAvailableCandidate(b, state.resource())
+                        && brokers.may(question, b, state.resource()));
     }
 
     /** The best new host among the full brokers that can make room, selected by index; {@link PartitionState#NONE} if there is none. */

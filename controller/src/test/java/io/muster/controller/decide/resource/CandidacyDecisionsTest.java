@@ -12,9 +12,12 @@ import io.muster.controller.decide.membership.UnfenceBroker;
 import io.muster.controller.decide.operation.SetCordon;
 import io.muster.controller.decide.operation.StartOperation;
 import io.muster.controller.decide.operation.StopCheck;
+import io.muster.controller.decide.suspicion.Parking;
+import io.muster.controller.decide.suspicion.ReportLeads;
 import io.muster.controller.placement.CopyReports;
 import io.muster.controller.placement.Dormancy;
 import io.muster.controller.placement.Evidence;
+import io.muster.controller.placement.RecentFailures;
 import io.muster.controller.placement.Rollout;
 import io.muster.log.v1.Batch;
 import io.muster.log.v1.OperationKind;
@@ -29,6 +32,7 @@ import io.muster.metadata.record.DownConverter;
 import io.muster.rpc.v1.AlterResourceRequest;
 import io.muster.rpc.v1.DeleteResourceRequest;
 import io.muster.rpc.v1.EntryRef;
+import io.muster.rpc.v1.LeadReport;
 import io.muster.rpc.v1.ReassignPartitionRequest;
 import io.muster.rpc.v1.SetBrokerCordonRequest;
 import io.muster.rpc.v1.StartOperationRequest;
@@ -383,5 +387,37 @@ class CandidacyDecisionsTest {
         leave(1, NAME, 2);
         decider.settle();
         assertThat(election().leader()).isEqualTo(NONE);
+    }
+
+    @Test
+    void aCordonedCandidateTakesOverWhenAllOpenOnesHaveFailed() {
+        enter(1, 2, 3);
+        cordon(3);
+
+        failLeader(List.of(1));
+        assertThat(election().leader()).isEqualTo(2);
+        failLeader(List.of(1, 2));
+
+        assertThat(election().leader()).isEqualTo(3);
+    }
+
+    /** @param failed all leaders that have failed so far */
+    private void failLeader(List<Integer> failed) {
+        PartitionState led = election();
+        long resourceId = led.resource().id();
+        Map<Integer, RecentFailures.LeadFailures> leads =
+                Map.of(led.slot(), new RecentFailures.LeadFailures(resourceId, failed, led.leaderEpoch(), true, "no"));
+        decider.reports(
+                Evidence.assuming(
+                        new RecentFailures(1, Map.of(), Map.of(), leads, Map.of(), Set.of(), Set.of(), Map.of())),
+                CopyReports.ASSUMED);
+        LeadReport report = LeadReport.newBuilder()
+                .setResourceId(resourceId)
+                .setLeaderEpoch(led.leaderEpoch())
+                .setReason("no")
+                .build();
+        decider.run(new ReportLeads(
+                led.leader(), decider.epoch(led.leader()), List.of(report), List.of(), Parking.DEFAULTS));
+        decider.agentsWork();
     }
 }
