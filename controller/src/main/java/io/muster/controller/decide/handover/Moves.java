@@ -174,6 +174,9 @@ public final class Moves {
             }
             return edit.replicas(FinalReplicas.of(s)).build();
         }
+        if (keepsElection(s) && !withLeaderStaying(s).isRemoving(s.leader())) {
+            return finish(withLeaderStaying(s));
+        }
         int next = transitions.elections().afterMove(s);
         if (next != NONE && s.isRemoving(next)) {
             // Only a last resort stays, such as a cordoned broker. It may lead once the other sources are dropped.
@@ -185,6 +188,16 @@ public final class Moves {
         }
         grants.count(s.leader(), -1);
         return grants.revoke(s, s.edit(), next).build();
+    }
+
+    /** True if the leader has entered the election, and no stop, drain or pin sends it away. It may have been elected during the move. */
+    private boolean keepsElection(PartitionState s) {
+        int owner = s.leader();
+        return brokers.isLiveId(owner)
+                && brokers.broker(brokers.indexOf(owner)).isCandidate(s.resource())
+                && PlannedHandOvers.mayKeepWork(image, owner)
+                && (!image.sets().isPinned(s.slot())
+                        || image.sets().pinnedBrokers(s.slot()).contains(owner));
     }
 
     private static PartitionState withOnlyLeaderLeaving(PartitionState s) {

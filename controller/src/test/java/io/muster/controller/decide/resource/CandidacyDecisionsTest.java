@@ -18,6 +18,7 @@ import io.muster.controller.placement.CopyReports;
 import io.muster.controller.placement.Dormancy;
 import io.muster.controller.placement.Evidence;
 import io.muster.controller.placement.RecentFailures;
+import io.muster.controller.placement.ReplicaId;
 import io.muster.controller.placement.Rollout;
 import io.muster.log.v1.Batch;
 import io.muster.log.v1.OperationKind;
@@ -196,6 +197,27 @@ class CandidacyDecisionsTest {
 
         assertNoElectionMoves();
         assertThat(election().leader()).isEqualTo(2);
+    }
+
+    @Test
+    void aReplacementThatBeganEarlierDoesNotTakeTheNameFromANewOwner() {
+        enter(1, 2);
+        alter(AlterResourceRequest.newBuilder().setReplicas(2));
+        decider.settle();
+        enter(3);
+        decider.kill(2);
+        decider.advance(Decider.DELAY_MS + 1);
+        decider.balance();
+        assertThat(election().isRemoving(2)).isTrue();
+        decider.run(new UnfenceBroker(2, decider.epoch(2), "it is back"));
+        decider.agentsWork(Set.of(new ReplicaId(election().slot(), 3)));
+        decider.kill(1);
+        assertThat(election().leader()).isEqualTo(2);
+
+        assertNoElectionMoves();
+        decider.advance(Decider.DELAY_MS + 1);
+        assertNoElectionMoves();
+        assertThat(election().readyBrokers()).containsExactlyInAnyOrder(2, 3);
     }
 
     @Test
