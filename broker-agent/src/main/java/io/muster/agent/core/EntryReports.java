@@ -130,6 +130,9 @@ final class EntryReports {
         if (!isOutdated && self == seen && image.formatLevel() == seenLevel) {
             return List.of();
         }
+        if (!Feature.CANDIDACY.isIn(seenLevel) && Feature.CANDIDACY.isIn(image.formatLevel())) {
+            current.values().forEach(own -> own.entry.refused(""));
+        }
         isOutdated = false;
         seen = self;
         seenLevel = image.formatLevel();

@@ -142,6 +142,23 @@ class EntryReportsTest {
     }
 
     @Test
+    void theRefusalAtLevelEightSaysSoAndEndsWithFinalize() {
+        setLevel(8);
+        ElectionEntry entry = enter();
+        rig.passWithLease(3000);
+        assertThat(entry.refusal()).contains("election primary", "format level 9", "muster features finalize");
+        assertThat(rig.heartbeats()).flatMap(Heartbeat::getEnteredElectionsList).isEmpty();
+
+        setLevel(9);
+        rig.passWithLease(100);
+        assertThat(rig.heartbeats()).flatMap(Heartbeat::getEnteredElectionsList).containsExactly(entry.ref());
+        assertThat(entry.refusal()).as("a wait that begins now must not throw").isEmpty();
+        grant(entry);
+
+        assertThat(rig.finishCalls()).containsExactly(CallbackKind.PREPARE, CallbackKind.LEAD);
+    }
+
+    @Test
     void aRefusedEntryIsRepeatedOnceASecondUntilItIsClosed() {
         setLevel(9);
         ElectionEntry entry = enter();

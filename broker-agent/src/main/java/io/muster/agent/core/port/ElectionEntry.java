@@ -71,6 +71,7 @@ public final class ElectionEntry {
         signal();
     }
 
+    /** @param message empty if the reason has ended */
     public void refused(String message) {
         refusal = message;
         signal();
