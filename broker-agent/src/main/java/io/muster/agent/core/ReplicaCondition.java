@@ -33,7 +33,9 @@ record ReplicaCondition(State state, String error, boolean lacksCopy) {
 
     /** Null if the replica is steady, or is only waiting to be dropped. */
     static @Nullable ReplicaCondition of(LocalReplica replica, Standing standing) {
-        boolean isReleasing = replica.isReleasing();
+        // The controller takes a leader without a condition for a serving one.
+        boolean isReleasing =
+                replica.isReleasing() || (replica.target().resigns() && replica.phase() != ReplicaPhase.LEADING);
         if (!isReleasing && (!replica.isAssigned() || replica.phase() == ReplicaPhase.LEADING)) {
             return null;
         }

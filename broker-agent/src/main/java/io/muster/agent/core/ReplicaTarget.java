@@ -42,7 +42,9 @@ record ReplicaTarget(
     enum Duty {
         NONE,
         LEAD,
-        RELEASE
+        RELEASE,
+        /** Like {@link #RELEASE}, while the image still names this broker the leader. */
+        RESIGN
     }
 
     ReplicaTarget next(Assignment assignment, int me) {
@@ -75,7 +77,7 @@ record ReplicaTarget(
      */
     ReplicaTarget withoutCode() {
         return new ReplicaTarget(
-                resource, Membership.NONE, leaderEpoch, leads() ? Duty.RELEASE : duty, strikes, awaitsRepair, unconfirmed);
+                resource, Membership.NONE, leaderEpoch, leads() ? Duty.RESIGN : duty, strikes, awaitsRepair, unconfirmed);
     }
 
     ReplicaTarget unassigned() {
@@ -103,7 +105,11 @@ record ReplicaTarget(
     }
 
     boolean releases() {
-        return duty == Duty.RELEASE;
+        return duty == Duty.RELEASE || resigns();
+    }
+
+    boolean resigns() {
+        return duty == Duty.RESIGN;
     }
 
     boolean isDurable() {

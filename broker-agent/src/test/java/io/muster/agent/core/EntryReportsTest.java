@@ -20,6 +20,8 @@ import io.muster.metadata.image.broker.CodeTags;
 import io.muster.rpc.v1.EntryRefusal;
 import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.Released;
+import io.muster.rpc.v1.ReplicaStatus;
+import io.muster.rpc.v1.ReplicaUpdate;
 import io.muster.rpc.v1.SessionDown;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -139,6 +141,24 @@ class EntryReportsTest {
 
         assertThat(rig.finishCalls()).doesNotContain(CallbackKind.LEAD);
         assertNoFailure();
+    }
+
+    @Test
+    void anOwnerThatHasLeftIsNotReportedAsServingWhileTheLogLags() {
+        setLevel(9);
+        ElectionEntry entry = enter();
+        grant(entry);
+        rig.finishCalls();
+        rig.passWithLease(1000);
+
+        leave(entry);
+        rig.finishCalls();
+
+        rig.passWithLease(3000);
+        assertThat(rig.heartbeats())
+                .flatMap(heartbeat -> heartbeat.getStatus().getReplicasList())
+                .last()
+                .returns(ReplicaStatus.State.RELEASING, ReplicaUpdate::getState);
     }
 
     @Test
