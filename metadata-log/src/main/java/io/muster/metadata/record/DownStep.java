@@ -21,6 +21,9 @@ enum DownStep {
             if (record.getResourcePolicy().getProofOfDeath() == ProofOfDeath.PROOF_OF_DEATH_ALWAYS) {
                 record.getResourcePolicyBuilder().clearProofOfDeath();
             }
+            if (record.getBroker().getEntriesCount() > 0) {
+                record.getBrokerBuilder().clearEntries();
+            }
             if (record.hasCandidacy()) {
                 record.clear();
             }
