@@ -172,6 +172,11 @@ if ((level >= 8)); then
 fi
 if ((level >= 9)); then
     admin resources create trusting --partitions 1 --replicas 1 --proof-of-death always
+    format 6 process.roles=broker
+    sed -i 's/:14706$/:14704/' 6.properties
+    java -XX:TieredStopAtLevel=1 -cp "$home/lib/*" "$here/programs/Candidate.java" 6.properties >6.log 2>&1 &
+    pids[6]=$!
+    await has_history "entered the election primary;"
 fi
 touch changed
 if ((level >= 6)); then
@@ -186,6 +191,7 @@ if ((level >= 7)); then
     await is_forgotten 5
 fi
 ((level < 9)) || admin resources alter orders --proof-of-death always
+((level < 9)) || stop 6
 admin resources create late --partitions 1 --replicas 1
 stop 3
 stop 2

@@ -28,7 +28,7 @@ record Fixture(int level, String directory) {
 
     /** Fields that describe the answering process or the time of the answer, not stored data. */
     private static final Set<String> TRANSIENT =
-            Set.of("file", "directory", "lastContactMs", "leaseLeftMs", "observed");
+            Set.of("file", "directory", "lastContactMs", "leaseLeftMs", "observed", "addressWasVerified");
 
     Fixture(int level) {
         this(level, "level-" + level);
@@ -99,13 +99,18 @@ record Fixture(int level, String directory) {
             for (Path answer : files.sorted().toList()) {
                 String command =
                         answer.getFileName().toString().replace(".json", "").replace('_', ' ');
-                // No broker runs, so every partition is under-replicated. The releases counted copies on stopped
-                // brokers.
-                Path expected = command.endsWith("--under-replicated") ? file("answers/partitions_list.json") : answer;
+                Path expected = command.endsWith("--under-replicated") && countsStoppedCopies()
+                        ? file("answers/partitions_list.json")
+                        : answer;
                 found.addAll(differences(expected, nodes.ask(command)));
             }
         }
         return found;
+    }
+
+    /** The releases up to level 8 did. No broker runs, so all their partitions are under-replicated. */
+    private boolean countsStoppedCopies() {
+        return level <= 8;
     }
 
     /** Each recorded value that the current JSON lacks or changes. New fields are allowed. */
@@ -120,7 +125,7 @@ record Fixture(int level, String directory) {
             before.asMap().forEach((name, value) -> {
                 if (!now.has(name)) {
                     found.add(path + "." + name + " is missing");
-                } else if (name.equals("underReplicated") && path.startsWith(".resources[")) {
+                } else if (name.equals("underReplicated") && path.startsWith(".resources[") && countsStoppedCopies()) {
                     compare(path + "." + name, before.get("partitions"), now.get(name), found);
                 } else if (!TRANSIENT.contains(name)) {
                     compare(path + "." + name, value, now.get(name), found);

@@ -11,6 +11,7 @@ import io.muster.Muster;
 import io.muster.agent.Ownership;
 import io.muster.agent.Workload;
 import io.muster.cli.cluster.Contexts;
+import io.muster.metadata.record.Feature;
 import io.muster.metadata.record.LogCodec;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -200,6 +201,9 @@ class StoredDataTest {
             assertThat(broker.awaitUnfenced(Nodes.TIMEOUT))
                     .as("broker %d is unfenced", broker.nodeId())
                     .isTrue();
+        }
+        if (Feature.CANDIDACY.isIn(fixture.level())) { // it is dormant until a new process enters
+            brokers.get(0).enter("primary", workload);
         }
         JsonObject recorded = parse(Files.readString(fixture.file("answers/partitions_list.json")));
         await().atMost(Nodes.TIMEOUT)
