@@ -40,7 +40,8 @@ final class LogVerifier implements Consumer<Item> {
             Map.entry(23, "the log does not record which brokers were healthy"),
             Map.entry(24, "the log does not record leases"),
             Map.entry(25, "the log does not record the starts of voters"),
-            Map.entry(27, "the log does not record what owners have read")));
+            Map.entry(27, "the log does not record what owners have read"),
+            Map.entry(28, "the log does not record which candidates were healthy")));
 
     private final Invariants invariants = new Invariants(1);
     /** Snapshots on the same disk that the log passes: index to image. */

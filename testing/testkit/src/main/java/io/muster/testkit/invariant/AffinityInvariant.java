@@ -32,6 +32,7 @@ final class AffinityInvariant {
                 if (other != null
                         && isFree(image, state, live)
                         && !image.sets().isPinned(state.slot())
+                        && live.stream().noneMatch(id -> HandledWork.hasEntered(image, id, state))
                         && canBeApart(image, state, other, live)) {
                     return Optional.of(state + " is not apart from " + other);
                 }

@@ -122,9 +122,7 @@ final class Convergence {
         return image.broker(id)
                 .filter(broker -> BrokerUse.of(image, broker) == BrokerUse.OPEN)
                 .filter(broker -> HandledWork.handles(image, broker.id(), state))
-                .map(broker -> broker.tags()
-                        .entrySet()
-                        .containsAll(state.resource().requiredTags().entrySet()))
+                .map(broker -> HandledWork.hasTags(broker, state))
                 .orElse(false);
     }
 

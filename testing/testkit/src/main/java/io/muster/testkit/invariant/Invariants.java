@@ -60,6 +60,7 @@ public final class Invariants {
     public void beginGeneration(long term, MetadataImage first) {
         if (first.nextOffset() == 0) {
             log.forgetEpochs();
+            owners.forgetEpochs();
         }
         log.startFrom(term, first);
         agreement.beginGeneration();

@@ -29,6 +29,7 @@ import java.util.function.BiPredicate;
  * Invariant 13: what operators plan is kept. A drained broker is empty, one that was replaced at once has nothing left that another
  * could hold, a cordoned one gets nothing new, and one that is to lead nothing
  * is granted only what nobody else could lead. Nobody is granted a partition of a paused resource.
+ * As the last resort, any of them may take an election that it has entered.
  */
 final class OperationInvariants {
     private final Tally tally;
@@ -167,7 +168,10 @@ final class OperationInvariants {
         }
         tally.checked(13);
         for (int id : after.replicas()) {
-            if (!before.hasReplica(id) && use(applied.before(), id) != BrokerUse.OPEN && !isReplacement(applied, id)) {
+            if (!before.hasReplica(id)
+                    && use(applied.before(), id) != BrokerUse.OPEN
+                    && !isReplacement(applied, id)
+                    && !(id == after.leader() && isLastCandidate(applied, before, after))) {
                 throw tally.broken(
                         13,
                         after + " got a replica on broker " + id + " at offset " + applied.offset() + ", which is "
@@ -194,6 +198,23 @@ final class OperationInvariants {
                                 + " to a broker that must not lead, and broker " + ready + " could lead it");
             }
         }
+    }
+
+    /** True if the new leader has entered the partition's election, and no open broker could have taken it. */
+    private boolean isLastCandidate(Applied applied, PartitionState before, PartitionState after) {
+        MetadataImage image = applied.after();
+        return HandledWork.hasEntered(image, after.leader(), after)
+                && image.brokerStream()
+                        .filter(Broker::isUnfenced)
+                        .map(Broker::id)
+                        .noneMatch(id -> id != before.leader()
+                                && id != before.releasing()
+                                && HandledWork.hasEntered(image, id, after)
+                                && use(applied.before(), id) == BrokerUse.OPEN
+                                && Convergence.mayHost(image, id, after)
+                                && !ReplicaLimits.wasFull(applied, id)
+                                && !wasPassedOver.test(applied, id)
+                                && !mayHaveFailed(before, id));
     }
 
     private static BrokerUse use(MetadataImage image, int id) {

@@ -50,6 +50,12 @@ final class OwnerInvariants {
         this.tally = tally;
     }
 
+    /** A log that was formatted again issues its resource ids and epochs from the start. */
+    void forgetEpochs() {
+        tokens.clear();
+        effects.clear();
+    }
+
     void accepted(Applied applied) {
         for (Resource created : applied.delta().created()) {
             if (created.ownership() == OwnershipMode.TOKEN_FENCED) {

@@ -13,6 +13,7 @@ import io.muster.testkit.sim.node.SimCluster;
 import io.muster.testkit.sim.node.SimNode;
 import io.muster.testkit.sim.node.SimVoter;
 import java.util.List;
+import java.util.Optional;
 
 /** What a deploy asks the product before it stops the next node. Stateless. */
 public final class DeployGates {
@@ -51,15 +52,20 @@ public final class DeployGates {
 
     /** The part of {@code can-stop} that concerns the broker. */
     public static boolean canStop(SimCluster cluster, int id) {
+        return stopCheck(cluster, id).filter(check -> check.count() == 0).isPresent();
+    }
+
+    /** Empty if there is no controller, or it does not know the broker. */
+    public static Optional<StopCheck> stopCheck(SimCluster cluster, int id) {
         SimVoter controller = cluster.controller();
         if (controller == null || controller.image().broker(id).isEmpty()) {
-            return false;
+            return Optional.empty();
         }
         Observation observation = controller.unit().observe(controller.image());
         DecisionContext context = controller
                 .unit()
                 .context(observation)
                 .withReports(cluster.bugs().evidence(observation), CopyReports.ASSUMED);
-        return new StopCheck(observation.image(), Voters.NONE, List.of(id), context).count() == 0;
+        return Optional.of(new StopCheck(observation.image(), Voters.NONE, List.of(id), context));
     }
 }

@@ -112,6 +112,16 @@ public interface PlantedBugs extends QuorumBugs, WorkBugs {
         return true;
     }
 
+    /** The close of a candidacy returns before the agent has ended the entry. */
+    default boolean leavesLate(boolean isOwner) {
+        return false;
+    }
+
+    /** An agent fails its replica in order to leave an election. */
+    default boolean leavesByFailing() {
+        return false;
+    }
+
     /** A probe without a reply counts as refused. */
     default boolean silenceIsProof() {
         return false;

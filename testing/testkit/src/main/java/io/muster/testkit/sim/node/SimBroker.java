@@ -1,6 +1,5 @@
 package io.muster.testkit.sim.node;
 
-import io.muster.agent.core.port.ElectionEntries;
 import io.muster.agent.Ownership;
 import io.muster.agent.Partition;
 import io.muster.agent.core.AgentCore;
@@ -13,10 +12,12 @@ import io.muster.agent.core.port.AgentOutputs;
 import io.muster.agent.core.port.AgentState;
 import io.muster.agent.core.port.Callback;
 import io.muster.agent.core.port.CallbackKind;
+import io.muster.agent.core.port.ElectionEntries;
 import io.muster.agent.core.port.OwnershipHandle;
 import io.muster.agent.core.port.ReleaseOutcome;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.broker.CodeTags;
 import io.muster.metadata.image.broker.HandledResources;
 import io.muster.rpc.v1.LeasePromise;
 import io.muster.rpc.v1.LeaseRequest;
@@ -86,6 +87,7 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
     private final ElectionEntries entries = new ElectionEntries();
     private final Alarm tick;
     private final BrokerWork work;
+    private final SimCandidate candidate;
     private final CallFaults faults;
     private final SimCheckpoints checkpoints;
     private final WorkRecord workRecord = new WorkRecord(this::nowNs);
@@ -140,20 +142,25 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
         SplittableRandom jitter = random.split();
         this.faults = work.faults();
         this.checkpoints = work.checkpoints();
-        this.work = work.start(new Host(), world, clock, shared.checks()::failed, random);
+        Host application = new Host();
+        this.work = work.start(application, world, clock, shared.checks()::failed, random);
         this.core = new AgentCore(
                 configured.data(this.work.data()).build(),
                 bugs.guardClock(now, machine::wallMs)::getAsLong,
                 jitter,
                 this,
                 this);
+        List<String> elections = SimSettings.elections(shared.features()).stream()
+                .filter(name -> !SimSettings.JOBS.contains(name) || !CodeTags.isRequiredBy(name, settings.tags()))
+                .toList();
+        this.candidate = new SimCandidate(shared, application, core, this.work, entries, this::nowNs, elections);
         this.lease = new ObservedLease(shared, brokerId, core, atNs -> clock.delayUntil(toNanoTime(atNs)));
         this.tick = new Alarm(process, world.queue(), () -> input(() -> {}));
         this.feed = new SimFeed(shared, voters, process, brokerId, random.split(), this);
         voters.ids().forEach(id -> leaseStreams.add(new SimLeaseStream(shared, voters, process, id, this::promised)));
     }
 
-    int id() {
+    public int id() {
         return process.node();
     }
 
@@ -165,12 +172,22 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
         return work.journal();
     }
 
+    public SimCandidate candidate() {
+        return candidate;
+    }
+
     public boolean hasApplication() {
         return hasApplication;
     }
 
     public WorkRecord workRecord() {
         return workRecord;
+    }
+
+    /** False if the application has given no cause for a failure of the partition, not even an action that delays the next {@code lead}. */
+    public boolean mayHaveFailed(Partition partition) {
+        CallJournal.Entry calls = journal().of(partition);
+        return workRecord.mayHaveFailed(partition.resource()) || (calls.isActing() && calls.led() == null);
     }
 
     /** The longest call of this kind that has succeeded in this process. */
@@ -198,6 +215,11 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
                             epoch -> input(() -> core.controllerAnnounced(endpoint, epoch, nowNs())))
                     .open();
         }
+        for (String name : SimSettings.elections(shared.features())) {
+            if (random.nextInt(5) < 2) {
+                candidate.enter(name);
+            }
+        }
         workNowAndThen();
     }
 
@@ -211,6 +233,7 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
             }
             core.tick(nowNs());
             lease.update();
+            candidate.checkGuards();
             scheduleTick();
             shared.checks().onStep();
         });
@@ -298,7 +321,7 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
 
     private void failJob(Ownership ownership) {
         hasFailedJobs = true;
-        workRecord.failed();
+        workRecord.failed(ownership.partition());
         endJobRun(ownership, "planted: the job's database is down");
     }
 
@@ -438,6 +461,9 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
         @Override
         public void returned(Callback callback, @Nullable Throwable failure) {
             work.journal().returned(callback, failure);
+            if (candidate.hasLeft(callback.partition())) {
+                journal().forgetFailures(callback.partition()::equals);
+            }
             workRecord.returned(callback, failure != null);
             long tookNs = world.queue().nowNs() - Objects.requireNonNull(callsBeganNs.remove(callback.id()));
             if (failure == null) {
@@ -467,7 +493,7 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
         @Override
         public void failReplica(Partition partition, boolean dataLost, String reason) {
             world.trace(() -> "broker " + id() + " fails its replica of " + partition + ": " + reason);
-            workRecord.failed();
+            workRecord.failed(partition);
             input(() -> core.failReplica(partition, dataLost, reason, nowNs()));
         }
 
@@ -493,6 +519,7 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
     public void run(Callback callback) {
         callsBeganNs.put(callback.id(), world.queue().nowNs());
         workRecord.called(callback);
+        candidate.called(callback);
         work.run(callback);
     }
 
@@ -550,13 +577,14 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
     @Override
     public void ownershipChanged(OwnershipHandle ownership) {
         if (!checkpoints.isSaving()
+                && (ownership.givenUpFor() != null || !candidate.hasLeft(ownership.partition()))
                 && core.image()
                         .partition(
                                 ownership.partition().resourceId(),
                                 ownership.partition().number())
                         .filter(state -> state.leader() == brokerId)
                         .isPresent()) { // it has ended without a revoke, so it may have been given up
-            workRecord.failed();
+            workRecord.failed(ownership.partition());
         }
         process.after(0, () -> input(() -> core.ownershipChanged(ownership, nowNs())));
     }
@@ -566,6 +594,7 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
         world.trace(() -> "broker " + id() + " owns " + ownership.partition() + "@" + ownership.epoch());
         invariants.granted(id(), ownership);
         lease.used();
+        candidate.granted(ownership);
         work.granted(ownership);
     }
 
@@ -578,6 +607,7 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
     public void released(Ownership ownership, ReleaseOutcome outcome, long sinceClosedNs) {
         world.trace(() -> "broker " + id() + " gave up " + ownership.partition() + "@" + ownership.epoch());
         invariants.released(id(), ownership);
+        candidate.released(ownership);
         work.released(ownership, outcome);
     }
 

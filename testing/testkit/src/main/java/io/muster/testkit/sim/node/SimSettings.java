@@ -27,6 +27,9 @@ public final class SimSettings {
     /** The optional singletons. Each version has the code of one, so a deploy removes one and adds the other. */
     public static final List<String> JOBS = List.of("even-job", "odd-job");
 
+    /** The names that only an entry makes a broker eligible for. */
+    public static final List<String> ELECTIONS = List.of("primary", "compactor");
+
     /** The format level of the previous release, at which a cluster stays until it is finalized. */
     public static final int PREVIOUS_LEVEL = 8;
 
@@ -73,6 +76,16 @@ public final class SimSettings {
             tags.putAll(CodeTags.of(JOBS.get(version.matches(".*[13579]") ? 1 : 0)));
         }
         return tags.isEmpty() ? settings : settings.with(BrokerKeys.TAGS, tags);
+    }
+
+    /** The elections of a run. The processes without the code of one optional singleton enter its name too. */
+    public static List<String> elections(SimFeatures features) {
+        if (!features.has(SimFeature.ELECTIONS)) {
+            return List.of();
+        }
+        return features.has(SimFeature.OPTIONAL_SINGLETONS)
+                ? Stream.concat(ELECTIONS.stream(), Stream.of(JOBS.get(0))).toList()
+                : ELECTIONS;
     }
 
     /** True if the broker has the {@link #TAGS}. */

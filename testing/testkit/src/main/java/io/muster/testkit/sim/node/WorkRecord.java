@@ -1,10 +1,14 @@
 package io.muster.testkit.sim.node;
 
 import io.muster.agent.Ownership;
+import io.muster.agent.Partition;
 import io.muster.agent.core.port.Callback;
 import io.muster.agent.core.port.CallbackKind;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -13,12 +17,16 @@ public final class WorkRecord {
     /** No timeout of a call is shorter. */
     private static final long TIMEOUT_MIN_NS = 1_000_000_000L;
 
+    private record Running(String resource, long sinceNs) {}
+
     private final LongSupplier clock;
-    private final Map<Long, Long> callsSinceNs = new HashMap<>();
+    private final Map<Long, Running> calls = new HashMap<>();
     private final Map<Ownership, Long> leadingSinceNs = new HashMap<>();
+    /** By name, because the calls for a deleted resource delay those for its successor. */
+    private final Set<String> troubled = new HashSet<>();
+
     private long longestLeadershipNs;
     private @Nullable Long startedNs;
-    private boolean mayHaveFailed;
 
     /** @param clock that of the agent */
     WorkRecord(LongSupplier clock) {
@@ -35,22 +43,28 @@ public final class WorkRecord {
     }
 
     void called(Callback call) {
-        callsSinceNs.put(call.id(), clock.getAsLong());
+        calls.put(call.id(), new Running(call.partition().resource(), clock.getAsLong()));
         if (call.kind() == CallbackKind.RELEASE) {
             longestLeadershipNs = Math.max(longestLeadershipNs, age(leadingSinceNs.remove(call.ownership())));
         }
     }
 
     void returned(Callback call, boolean hasThrown) {
-        mayHaveFailed |= age(callsSinceNs.remove(call.id())) >= TIMEOUT_MIN_NS || hasThrown;
+        if (isLate(Objects.requireNonNull(calls.remove(call.id()))) || hasThrown) {
+            failed(call.partition());
+        }
         if (call.kind() == CallbackKind.LEAD && !hasThrown) {
             leadingSinceNs.put(call.ownership(), clock.getAsLong());
         }
     }
 
     /** The application has declared a failure, or a job has thrown. */
-    void failed() {
-        mayHaveFailed = true;
+    void failed(Partition partition) {
+        troubled.add(partition.resource());
+    }
+
+    private boolean isLate(Running call) {
+        return age(call.sinceNs()) >= TIMEOUT_MIN_NS;
     }
 
     private long age(@Nullable Long sinceNs) {
@@ -64,6 +78,12 @@ public final class WorkRecord {
 
     /** False if nothing has thrown, been given up or taken long enough to miss a timeout. */
     public boolean mayHaveFailed() {
-        return mayHaveFailed || callsSinceNs.values().stream().anyMatch(since -> age(since) >= TIMEOUT_MIN_NS);
+        return !troubled.isEmpty() || calls.values().stream().anyMatch(this::isLate);
+    }
+
+    /** The same for one resource. */
+    boolean mayHaveFailed(String resource) {
+        return troubled.contains(resource)
+                || calls.values().stream().anyMatch(call -> call.resource().equals(resource) && isLate(call));
     }
 }

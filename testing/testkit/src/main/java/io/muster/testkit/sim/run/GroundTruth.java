@@ -308,6 +308,10 @@ final class GroundTruth {
             facts.reset(broker.isSilent());
             return;
         }
+        if (process.candidate().lacksEntry(state)) { // the replica only holds the partition's place
+            facts.reset(false);
+            return;
+        }
         int id = broker.registered().id();
         CallJournal.Entry calls = process.journal().of(name);
         Version version = version(process, calls, state);

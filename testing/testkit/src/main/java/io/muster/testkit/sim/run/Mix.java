@@ -88,7 +88,8 @@ record Mix(
                         SimFeature.HANDLED_RESOURCES,
                         SimFeature.CHECKPOINTS,
                         SimFeature.OPTIONAL_SINGLETONS,
-                        SimFeature.TRUSTED_PROOF_OF_DEATH)),
+                        SimFeature.TRUSTED_PROOF_OF_DEATH,
+                        SimFeature.ELECTIONS)),
                 0.55,
                 random);
         features.removeAll(INCIDENTAL);
@@ -146,6 +147,9 @@ record Mix(
             faults.add(FaultKind.FORGED_DEATH);
         } else if (!faults.contains(FaultKind.FORGED_DEATH) && random.nextInt(4) > 0) {
             features.add(SimFeature.TRUSTED_PROOF_OF_DEATH);
+        }
+        if (random.nextInt(3) == 0) {
+            features.add(SimFeature.ELECTIONS);
         }
         return of(features, faults, commands).endingWith(incidents);
     }

@@ -33,7 +33,9 @@ import io.muster.rpc.v1.SetBrokerFenceRequest;
 import io.muster.rpc.v1.SetBrokerTraitsRequest;
 import io.muster.rpc.v1.SettingChange;
 import io.muster.rpc.v1.StartOperationRequest;
+import io.muster.testkit.invariant.HandledWork;
 import io.muster.testkit.sim.node.SimCluster;
+import io.muster.testkit.sim.node.SimSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -118,6 +120,32 @@ final class Operator {
                 cordon(broker.id(), false);
             }
         });
+    }
+
+    /** A broker keeps an election while no other candidate can take its place, so its drain would never end (docs/elections.md). */
+    void cancelDrainsOfLastCandidates() {
+        MetadataImage image = cluster.invariants().image();
+        for (OperationRecord operation : image.operations().open()) {
+            boolean empties = operation.getKind() != OperationKind.MAINTENANCE
+                    && operation.getKind() != OperationKind.DRAIN_LEADERS;
+            if (empties && operation.getBrokersList().stream().anyMatch(id -> isLastCandidate(image, id))) {
+                change(operation, OperationAction.CANCEL);
+            }
+        }
+    }
+
+    private boolean isLastCandidate(MetadataImage image, int id) {
+        return image.partitionsOn(id)
+                .filter(state -> isElection(state) && HandledWork.hasCode(image, id, state))
+                .anyMatch(state -> image.brokerStream()
+                        .map(Broker::id)
+                        .noneMatch(other -> !state.hasReplica(other)
+                                && HandledWork.hasCode(image, other, state)
+                                && image.operations().openOn(other).isEmpty()));
+    }
+
+    private boolean isElection(PartitionState state) {
+        return SimSettings.elections(cluster.features()).contains(state.resource().name()) && state.resource().isOptional();
     }
 
     LeavingBrokers leaving() {
@@ -259,7 +287,7 @@ final class Operator {
         MovePartitionRequest request = MovePartitionRequest.newBuilder()
                 .setResource(state.resource().name())
                 .setPartition(state.partition())
-                .setTo(state.replica(random.nextInt(state.replicaCount())))
+                .setTo(isElection(state) ? anyBroker(image) : state.replica(random.nextInt(state.replicaCount())))
                 .setOptions(requests.options())
                 .build();
         requests.ask(new MoveLeader(request), request.getOptions(), ChangeReply.class, ChangeReply::getOffset);

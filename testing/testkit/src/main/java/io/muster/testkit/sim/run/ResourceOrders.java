@@ -49,12 +49,12 @@ final class ResourceOrders {
     }
 
     void create(MetadataImage image) {
+        boolean hasRoom = image.resourceCount() < MAX_RESOURCES + (has(SimFeature.ELECTIONS) ? SimSettings.ELECTIONS.size() : 0);
         if (has(SimFeature.AFFINITY)
-                && image.resourceCount() < MAX_RESOURCES
-                && random.nextInt(4) == 0
+                && hasRoom && random.nextInt(4) == 0
                 && image.resourceCount() > 0) {
             createBeside(any(image));
-        } else if (image.resourceCount() < MAX_RESOURCES) {
+        } else if (hasRoom) {
             create(
                     "res-" + random.nextInt(12),
                     1 + random.nextInt(PARTITIONS_MAX),

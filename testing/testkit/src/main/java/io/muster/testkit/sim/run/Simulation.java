@@ -2,6 +2,7 @@ package io.muster.testkit.sim.run;
 
 import io.muster.config.BrokerKeys;
 import io.muster.config.ControllerKeys;
+import io.muster.controller.placement.Dormancy;
 import io.muster.controller.placement.RecentFailures;
 import io.muster.controller.placement.Rollout;
 import io.muster.log.v1.OwnershipMode;
@@ -19,6 +20,7 @@ import io.muster.testkit.sim.node.PlantedBugs;
 import io.muster.testkit.sim.node.SimBroker;
 import io.muster.testkit.sim.node.SimCluster;
 import io.muster.testkit.sim.node.SimNode;
+import io.muster.testkit.sim.node.SimSettings;
 import io.muster.testkit.sim.work.SimApplication;
 import io.muster.testkit.sim.work.SimData;
 import io.muster.testkit.sim.work.SimFeature;
@@ -60,6 +62,8 @@ public final class Simulation {
     private final SimCluster cluster;
     private final Nemesis nemesis;
     private final Operator operator;
+    private final Candidates candidates;
+    private final ElectionOracle elections;
     private final SplittableRandom random;
     private final @Nullable SimSetup setup;
     private final @Nullable SimApplication application;
@@ -91,15 +95,19 @@ public final class Simulation {
         this.cluster = new SimCluster(plan.shape(), plan.mix().features(), bugs, application, trace);
         cluster.invariants().observe(applied -> ReplicaLimits.check(applied, cluster.invariants()));
         cluster.invariants().observe(applied -> HandledWork.check(applied, cluster.invariants()));
+        List<String> entered = SimSettings.elections(cluster.features());
         cluster.calls()
                 .unhandled((id, partition) -> cluster.invariants()
                         .image()
                         .broker(id)
-                        .filter(broker -> broker.workload().excludes(partition.resource()))
+                        .filter(broker -> broker.workload().excludes(partition.resource())
+                                && !entered.contains(partition.resource()))
                         .isPresent());
         this.nemesis = new Nemesis(cluster, plan.mix().faults(), plan.faultEveryMs(), random.split());
         this.operator = new Operator(
                 cluster, random.split(), plan.requestEveryMs(), plan.mix().commands());
+        this.candidates = new Candidates(cluster);
+        this.elections = new ElectionOracle(cluster);
     }
 
     /** Runs for about {@code minutes} of simulated time. */
@@ -180,17 +188,20 @@ public final class Simulation {
         if (faults) {
             operator.start();
             nemesis.start();
+            candidates.start();
             cluster.slowCalls().turn(true);
             cluster.loads().shift();
             cluster.checkpoints().saveSteadily(true);
         }
         cluster.runFor((20 + random.nextInt(120)) * SECOND);
         nemesis.heal();
+        candidates.stop();
         cluster.slowCalls().turn(false);
         cluster.checkpoints().saveSteadily(false);
         healedNs = cluster.queue().nowNs();
         operator.stop();
         converge("after the last fault");
+        elections.awaitSettled(healedNs + (CONVERGE_SECONDS + AFTER_RETRY_SECONDS) * SECOND);
         repair(cluster.liveBrokers(), "after the last fault");
 
         cluster.invariants().checkAll();
@@ -306,6 +317,7 @@ public final class Simulation {
             }
             if (!operator.isReverting()) {
                 operator.uncordonAll();
+                operator.cancelDrainsOfLastCandidates();
             }
             cluster.runFor(SECOND / 2);
             missing = missing();
@@ -325,7 +337,10 @@ public final class Simulation {
 
     private boolean isServing() {
         Survivors survivors = new Survivors(cluster);
-        return cluster.controller() != null && survivors.partitions().stream().allMatch(survivors::isServed);
+        return cluster.controller() != null
+                && survivors.partitions().stream()
+                        .allMatch(state -> survivors.isServed(state)
+                                || Dormancy.isDormant(cluster.invariants().image(), state));
     }
 
     private Optional<String> missing() {
@@ -370,6 +385,7 @@ public final class Simulation {
         RecentFailures recentFailures = cluster.recentFailures();
         long nowNs = cluster.queue().nowNs();
         if (!recentFailures.leads().isEmpty()
+                || !recentFailures.retries().isEmpty()
                 || !recentFailures.trust().values().stream().allMatch(RecentFailures.Trust.RECOVERED::equals)) {
             deferredUntilNs = nowNs + QUIET_SECONDS * SECOND;
         }

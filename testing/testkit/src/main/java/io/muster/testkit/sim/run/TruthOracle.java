@@ -64,6 +64,7 @@ final class TruthOracle {
     private @Nullable GroundTruth truth;
     private @Nullable LinkOracle links;
     private @Nullable WaitOracle waits;
+    private @Nullable ElectionGates gates;
     private int samples;
 
     TruthOracle(SimCluster cluster) {
@@ -85,6 +86,7 @@ final class TruthOracle {
             term = controller.heartbeats();
             truth = new GroundTruth(cluster, controller);
             waits = new WaitOracle(cluster);
+            gates = new ElectionGates(cluster);
             links = new LinkOracle(cluster, controller);
         }
         check(controller, truth);
@@ -109,6 +111,7 @@ final class TruthOracle {
                         controller.unit().context(observation),
                         log.logEndIndex() == log.commitIndex());
         world.brokers().forEach(broker -> checkBroker(broker, report));
+        Objects.requireNonNull(gates).check(world, status.getBrokersList());
         status.getBrokersList().forEach(broker -> checkRolloutGate(broker, world.broker(broker.getId()), report));
         require(
                 !controller.heartbeats().hasRejected(REJECTION_NS) || has(report, "MusterBrokersRefused"),
@@ -240,6 +243,7 @@ final class TruthOracle {
                             13,
                             process == null
                                     || HandledWork.hasCode(observation.image(), id, state)
+                                    || process.candidate().mayEnter(state.resource().name()) // it checks each call
                                     || process.journal().of(SimData.name(state)).changes() == 0,
                             () -> "an application is called for work that it cannot run: " + state + " on broker "
                                     + id);

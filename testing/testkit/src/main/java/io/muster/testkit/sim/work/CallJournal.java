@@ -6,11 +6,13 @@ import io.muster.agent.RetryLater;
 import io.muster.agent.core.port.Callback;
 import io.muster.agent.core.port.CallbackKind;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.testkit.invariant.HandledWork;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** What the application of one process knows about its replicas, from its own calls alone. Not thread-safe. */
@@ -94,11 +96,15 @@ public final class CallJournal {
 
     /** A failure ends with its replica. No call says so, because a replica that was never prepared is not dropped. */
     public void forgetRemoved(MetadataImage image, int broker) {
+        forgetFailures(partition -> image.partition(partition.resourceId(), partition.number())
+                .filter(state -> state.hasReplica(broker) && HandledWork.hasCode(image, broker, state))
+                .isEmpty());
+    }
+
+    /** These replicas have ended, so their failed calls are not retried. */
+    public void forgetFailures(Predicate<Partition> hasEnded) {
         entries.forEach((partition, entry) -> {
-            if (entry.failed != null
-                    && image.partition(partition.resourceId(), partition.number())
-                            .filter(state -> state.hasReplica(broker))
-                            .isEmpty()) {
+            if (entry.failed != null && hasEnded.test(partition)) {
                 entry.failed = null;
                 entry.changes++;
             }

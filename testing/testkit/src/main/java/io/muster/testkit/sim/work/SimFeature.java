@@ -1,5 +1,6 @@
 package io.muster.testkit.sim.work;
 
+
 /** The features of Muster that a run may use. Each comment says when the feature counts as used. */
 public enum SimFeature {
     /** A write to a durable partition was acknowledged. */
@@ -61,5 +62,7 @@ public enum SimFeature {
     /** An optional singleton was granted. Only some versions have its code, so deploys make it dormant. */
     OPTIONAL_SINGLETONS,
     /** A leased partition that moves at once on proof of death was granted. */
-    TRUSTED_PROOF_OF_DEATH
+    TRUSTED_PROOF_OF_DEATH,
+    /** A broker was granted an election that it had entered. */
+    ELECTIONS
 }

@@ -11,6 +11,7 @@ import io.muster.metadata.image.resource.Affinity;
 import io.muster.metadata.image.resource.Resource;
 import io.muster.metadata.record.LogCodec;
 import io.muster.metadata.storage.NodeId;
+import io.muster.testkit.invariant.HandledWork;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.Set;
@@ -81,7 +82,11 @@ public final class SimFeatures {
         useIf(resource.policy().failures().getUncleanElection(), SimFeature.UNCLEAN_POLICY);
         useIf(!resource.policy().affinity().equals(Affinity.FREE), SimFeature.AFFINITY);
         useIf(!resource.requiredTags().isEmpty() && !resource.isOptional(), SimFeature.TAGS);
-        useIf(resource.isOptional(), SimFeature.OPTIONAL_SINGLETONS);
+        if (HandledWork.hasEntered(image, state.leader(), state)) {
+            use(SimFeature.ELECTIONS);
+        } else {
+            useIf(resource.isOptional(), SimFeature.OPTIONAL_SINGLETONS);
+        }
         useIf(
                 image.broker(state.leader())
                         .filter(broker -> !broker.rack().isEmpty())

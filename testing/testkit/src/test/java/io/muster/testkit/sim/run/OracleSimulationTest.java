@@ -5,11 +5,16 @@ import io.muster.agent.core.base.LocalData;
 import io.muster.controller.decide.Command;
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
+import io.muster.controller.decide.handover.LeaseOver;
+import io.muster.controller.liveness.Dialled;
 import io.muster.controller.loop.DecisionMaker;
 import io.muster.controller.placement.CopyReports;
 import io.muster.controller.placement.Evidence;
+import io.muster.error.ErrorCode;
+import io.muster.error.MusterException;
 import io.muster.log.v1.BrokerState;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.broker.Broker;
 import io.muster.rpc.v1.ClusterStatus;
 import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.PartitionTrouble;
@@ -20,6 +25,8 @@ import io.muster.testkit.sim.nemesis.FaultKind;
 import io.muster.testkit.sim.node.ClusterShape;
 import io.muster.testkit.sim.node.PlantedBugs;
 import io.muster.testkit.sim.work.SimFeature;
+import java.time.Duration;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BiConsumer;
@@ -271,6 +278,47 @@ class OracleSimulationTest {
                 mix(STORE, FaultKind.MISSING_PARTITION),
                 declarations(data -> new LocalData(
                         data.id(), data.stored(), LocalData.Listing.EXEMPT, true, data.logId(), data.storeLogId())));
+    }
+
+    @Test
+    void aProofOfDeathIsIgnored() {
+        assertCaught("8: .* was killed, it still has", OracleSimulationTest::runCalmRound, new PlantedBugs() {
+            @Override
+            public Dialled knocked(Dialled met) {
+                return new Dialled(met.resolved(), Map.of());
+            }
+        });
+    }
+
+    /** That is within the bound for a death without proof. */
+    @Test
+    void aProvedDeathWaitsLongerThanTheLease() {
+        DecisionMaker late = new DecisionMaker() {
+            @Override
+            public <R> Decision<R> decide(Command<R> command, MetadataImage image, DecisionContext context) {
+                if (command instanceof LeaseOver over) {
+                    Broker dead = image.broker(over.lease().broker()).orElseThrow();
+                    if (context.clockMs() < dead.absence().stateSinceMs() + 3300) {
+                        throw new MusterException(ErrorCode.FAILED_PRECONDITION, "Planted: it waits.");
+                    }
+                }
+                return command.decide(image, context);
+            }
+        };
+        assertCaught(
+                "8: 3... ms after broker . was killed no live", OracleSimulationTest::runCalmRound, new PlantedBugs() {
+                    @Override
+                    public DecisionMaker maker() {
+                        return late;
+                    }
+                });
+    }
+
+    /** One round in three ends with the death of a broker. */
+    private static void runCalmRound(int seed, PlantedBugs bugs) {
+        Mix calm = Mix.of(Set.of(), Set.of(), Set.of());
+        new Simulation(new SimPlan(new ClusterShape(seed, 3, 3, true, 500, 10_000), calm, 5000, 2000), bugs, null, null)
+                .run(Duration.ofSeconds(20), () -> true);
     }
 
     private static void assertCaught(String message, Mix mix, PlantedBugs bug) {
