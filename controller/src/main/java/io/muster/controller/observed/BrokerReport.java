@@ -43,7 +43,7 @@ public record BrokerReport(
                 OptionalLong.empty(),
                 null,
                 BrokerPace.getDefaultInstance(),
-                new ReleaseRate(nowNs, 0, 0),
+                ReleaseRate.NONE,
                 BrokerConditions.NONE,
                 ReplicaProgress.NONE,
                 RolloutReport.NONE);
@@ -62,7 +62,7 @@ public record BrokerReport(
                 heartbeat.hasStatus() ? lostNs : leaseLostNs,
                 update.hasVitals() ? update.getVitals() : vitals,
                 update.hasPace() ? update.getPace() : pace,
-                releases.plus(heartbeat.getReleasedCount(), nowNs),
+                releases.plus(heartbeat.getReleasedList(), nowNs),
                 conditions.with(update.getReplicasList(), nowNs),
                 progress.with(heartbeat, nowNs),
                 rollout.with(heartbeat));

@@ -107,8 +107,8 @@ public final class Observation implements Evidence {
     }
 
     @Override
-    public int recentReleases(int id) {
-        return broker(id).report().releases().recent(nowNs);
+    public int recentReleases(int id, long resourceId) {
+        return broker(id).report().releases().recent(resourceId, nowNs);
     }
 
     @Override

@@ -52,8 +52,8 @@ public interface Evidence {
         return BrokerPace.getDefaultInstance();
     }
 
-    /** How many releases the broker has acknowledged in the last few tens of milliseconds. */
-    default int recentReleases(int broker) {
+    /** How many releases of the resource the broker has acknowledged in the last few tens of milliseconds. */
+    default int recentReleases(int broker, long resourceId) {
         return 0;
     }
 

@@ -20,6 +20,7 @@ import io.muster.metadata.image.MetadataImage;
 import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.Farewell;
 import io.muster.rpc.v1.Heartbeat;
+import io.muster.rpc.v1.Released;
 import io.muster.rpc.v1.SessionUp;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -124,14 +125,36 @@ class StoppingBrokerTest {
         assertThat(rounds).startsWith(2000 / 16).isSortedAccordingTo(Comparator.reverseOrder());
     }
 
+    @Test
+    void theFastReleasesOfOneResourceDoNotSetThePaceOfAnother() {
+        create("cache", 3000);
+        create("ledger", 400);
+        long ledger = rig.log.image().resource("ledger").orElseThrow().id();
+        List<Long> rounds = stop(10).stream()
+                .map(round -> round.stream()
+                        .filter(ack -> ack.getResourceId() == ledger)
+                        .count())
+                .filter(count -> count > 0)
+                .toList();
+        assertThat(rounds.get(0)).isLessThanOrEqualTo(2 * 16);
+    }
+
     /** Stops a broker with 2,000 leaderships. Returns how many it releases in each round. */
     private List<Integer> stopWithReleasesOf(long releaseMs) {
+        create("orders", 4000);
+        return stop(releaseMs).stream().map(List::size).toList();
+    }
+
+    private void create(String name, int partitions) {
         rig.ask(new CreateResource(CreateResourceRequest.newBuilder()
-                .setName("orders")
-                .setPartitions(4000)
+                .setName(name)
+                .setPartitions(partitions)
                 .setReplicas(2)
                 .build()));
-        List<Integer> rounds = new ArrayList<>();
+    }
+
+    private List<List<Released>> stop(long releaseMs) {
+        List<List<Released>> rounds = new ArrayList<>();
         owner.beat(Heartbeat.newBuilder().setWantsToStop(true));
         rig.settle();
         while (!rig.log.image().hasNothing(owner.id)) {
@@ -141,7 +164,7 @@ class StoppingBrokerTest {
                     .releasing()
                     .forEachRemaining((int slot) -> heartbeat.addReleased(ReportReleased.of(image.partitionAt(slot))));
             assertThat(heartbeat.getReleasedCount()).isPositive();
-            rounds.add(heartbeat.getReleasedCount());
+            rounds.add(heartbeat.getReleasedList());
             rig.pass(releaseMs, standby::beat);
             owner.beat(heartbeat);
             rig.settle();

@@ -100,13 +100,16 @@ public final class Departure {
      */
     public boolean handOver() {
         transitions.brokers().versions().setStopping(transitions.brokers().indexOf(broker));
-        int room = room();
+        int releasing = releasing();
         PrimitiveIterator.OfInt slots = image.work(broker).iterator();
-        while (room > 0 && slots.hasNext() && !transitions.isFull()) {
+        while (slots.hasNext()) {
             int slot = slots.nextInt();
             if (leads(slot)) {
+                if (!hasRoom(slot, releasing)) {
+                    break;
+                }
                 startHandOver(transitions.now(slot));
-                room -= takesThread(transitions.now(slot)) ? 1 : 0;
+                releasing += takesThread(transitions.now(slot)) ? 1 : 0;
             }
         }
         return !image.hasNothing(broker);
@@ -117,19 +120,22 @@ public final class Departure {
      * another broker can lead, or has something to release.
      */
     public boolean handOverWhatOthersCanLead() {
-        int room = room();
+        int releasing = releasing();
         boolean busy = image.work(broker).releasingCount() > 0;
         PrimitiveIterator.OfInt slots = image.work(broker).iterator();
-        while (slots.hasNext() && (!busy || (room > 0 && !transitions.isFull()))) {
+        while (slots.hasNext()) {
             int slot = slots.nextInt();
             if (leads(slot) && elections.hasSuccessor(transitions.now(slot))) {
                 PartitionState now = transitions.now(slot);
                 busy = true;
+                if (!hasRoom(slot, releasing)) {
+                    break;
+                }
                 // A move can take long, so it is awaited only if it brings the successor.
                 boolean waits = now.isMoving() && elections.elect(Election.PLANNED, now, broker) == PartitionState.NONE;
-                if (room > 0 && !transitions.isFull() && !waits) {
+                if (!waits) {
                     startHandOver(now);
-                    room -= transitions.now(now.slot()).equals(now) ? 0 : 1;
+                    releasing += transitions.now(now.slot()).equals(now) ? 0 : 1;
                 }
             }
         }
@@ -142,10 +148,12 @@ public final class Departure {
                 && transitions.now(slot).leader() == broker;
     }
 
-    /** How many more releases may begin. A fast application gets as many at once as it has just completed. */
-    private int room() {
-        int atOnce = handOversAtOnce(image.work(broker).leaders());
-        return Math.max(atOnce, transitions.evidence().recentReleases(broker)) - releasing();
+    /** Whether another release may begin. A fast workload gets as many at once as it has just completed for that resource. */
+    private boolean hasRoom(int slot, int releasing) {
+        long resourceId = image.partitionAt(slot).resource().id();
+        return !transitions.isFull()
+                && (releasing < handOversAtOnce(image.work(broker).leaders())
+                        || releasing < transitions.evidence().recentReleases(broker, resourceId));
     }
 
     private int releasing() {
