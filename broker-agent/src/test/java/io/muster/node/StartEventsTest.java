@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.agent.script.LogScript;
 import io.muster.log.v1.BrokerState;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -51,6 +52,22 @@ class StartEventsTest {
         events.controllerHeard();
         events.awaitController();
         assertThat(events.controller().toCompletableFuture()).isDone();
+    }
+
+    @Test
+    void workAfterTheStartWaitsForTheControllerAndTheJoins() {
+        CompletableFuture<Boolean> hadController = new CompletableFuture<>();
+        events.afterStart(() ->
+                hadController.complete(events.controller().toCompletableFuture().isDone()));
+        events.controllerHeard();
+        assertThat(hadController).isNotDone();
+        assertThat(hadController).succeedsWithin(Duration.ofSeconds(30)).isEqualTo(true);
+    }
+
+    @Test
+    void withoutAControllerTheWorkProceedsInTheEnd() {
+        events.begin();
+        assertThat(events.controller()).isNotDone().succeedsWithin(Duration.ofSeconds(30));
     }
 
     private void unfence(int broker) {
