@@ -24,6 +24,7 @@ import io.muster.metadata.image.excerpt.ExcerptTracker;
 import io.muster.rpc.v1.CheckpointResults;
 import io.muster.rpc.v1.CheckpointSave;
 import io.muster.rpc.v1.SessionDown;
+import io.muster.rpc.v1.SessionUp;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -291,9 +292,10 @@ class AgentCheckpointTest {
         save(owner, "last");
         rig.returnAll();
         assertThat(rig.core.isOver(rig.nowNs)).isFalse();
+        assertThat(rig.sent).noneMatch(SessionUp::hasFarewell);
 
         storeLast();
-        assertThat(rig.core.isOver(rig.nowNs)).isTrue();
+        assertThat(rig.sent).last().matches(SessionUp::hasFarewell);
     }
 
     @Test

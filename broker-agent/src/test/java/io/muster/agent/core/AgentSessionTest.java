@@ -341,6 +341,7 @@ class AgentSessionTest {
         assertThat(owned).noneMatch(o -> o.isValid());
         assertThat(rig.core.state()).isEqualTo(AgentState.RELEASING);
         rig.returnAll();
+        commitFarewell();
         assertThat(rig.core.state()).isEqualTo(AgentState.STOPPED);
         assertThat(rig.outcomes).containsExactly(ReleaseOutcome.LEFT, ReleaseOutcome.LEFT);
     }
@@ -355,7 +356,45 @@ class AgentSessionTest {
         SessionUp last = rig.sent.get(rig.sent.size() - 1);
         assertThat(last.hasFarewell()).isTrue();
         assertThat(last.getFarewell().getBrokerEpoch()).isEqualTo(rig.core.brokerEpoch());
+
+        commitFarewell();
+        assertThat(rig.sent).filteredOn(SessionUp::hasFarewell).hasSize(1);
         assertThat(rig.closed).contains(rig.stream);
+    }
+
+    private void commitFarewell() {
+        rig.apply(rig.log.change("orders", edit -> edit.leader(-1), rig.log.state(ME, BrokerState.FENCED)));
+    }
+
+    @Test
+    void aFarewellThatIsLostWithItsControllerIsRepeatedToTheNextOne() {
+        rig.leading(2, ME);
+        rig.core.leave(rig.nowNs);
+        rig.returnAll();
+        assertThat(rig.core.isOver(rig.nowNs)).isFalse();
+
+        rig.core.disconnected(rig.stream, "the controller has died", rig.nowNs);
+        rig.pass(300);
+        rig.core.connected(rig.stream, rig.nowNs);
+        rig.sent.clear();
+        rig.registered(rig.core.brokerEpoch());
+        assertThat(rig.sent)
+                .as("without the heartbeat, the controller would count the stop as a crash")
+                .satisfiesExactly(
+                        first -> assertThat(first.getHeartbeat().getWantsToStop()).isTrue(),
+                        second -> assertThat(second.hasFarewell()).isTrue());
+
+        commitFarewell();
+        assertThat(rig.core.isOver(rig.nowNs)).isTrue();
+    }
+
+    @Test
+    void aBrokerThatQuitsDoesNotWaitForTheCommitOfItsFarewell() {
+        rig.leading(2, ME);
+        rig.core.quit(rig.nowNs);
+        rig.returnAll();
+        assertThat(rig.core.isOver(rig.nowNs)).isTrue();
+        assertThat(rig.sent).last().matches(SessionUp::hasFarewell);
     }
 
     @Test
@@ -437,7 +476,6 @@ class AgentSessionTest {
         rig.pass(300);
         rig.core.connected(rig.stream, rig.nowNs);
         rig.registered(rig.core.brokerEpoch());
-        assertThat(rig.core.isOver(rig.nowNs)).isTrue();
         assertThat(rig.sent).last().matches(SessionUp::hasFarewell);
     }
 

@@ -474,9 +474,19 @@ public final class ControllerLink {
         addressProblem = problem;
     }
 
-    /** Tells the controller that this process owns nothing and never will again, and closes the session. */
-    public synchronized void leave() {
+    /** True if a session is open and has not carried a {@link #farewell}. */
+    public synchronized boolean owesFarewell() {
+        return session.owesFarewell();
+    }
+
+    /** Tells the controller that this process owns nothing and never will again; once in each session. */
+    public synchronized void farewell() {
         session.farewell(brokerEpoch);
+    }
+
+    /** Closes the session after a {@link #farewell}. */
+    public synchronized void leave() {
+        farewell();
         close();
     }
 

@@ -51,6 +51,7 @@ final class Session {
     private long deadlineNs = Nanos.NEVER;
     private volatile long intervalNs;
     private long sequence;
+    private boolean saidFarewell;
 
     private long lastHeartbeatNs;
     private long nextHeartbeatNs = Nanos.NEVER;
@@ -166,6 +167,7 @@ final class Session {
             intervalNs = Nanos.ofMillis(heartbeatIntervalMs);
         }
         sequence = 0;
+        saidFarewell = false;
         unanswered.clear();
         lastHeartbeatNs = nowNs - GAP_NS;
         nextHeartbeatNs = nowNs;
@@ -215,9 +217,14 @@ final class Session {
                         .build());
     }
 
-    /** Tells the controller, as the last message, that this process owns nothing and never will again. */
+    boolean owesFarewell() {
+        return phase == SessionPhase.OPEN && !saidFarewell;
+    }
+
+    /** Tells the controller that this process owns nothing and never will again. */
     void farewell(long brokerEpoch) {
-        if (phase == SessionPhase.OPEN) {
+        if (owesFarewell()) {
+            saidFarewell = true;
             outputs.send(
                     stream,
                     SessionUp.newBuilder()
