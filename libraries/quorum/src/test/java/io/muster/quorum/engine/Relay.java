@@ -94,6 +94,10 @@ final class Relay implements AutoCloseable {
     private void connect(Socket from) throws IOException {
         accepted.incrementAndGet();
         sockets.add(from);
+        if (listener.isClosed()) { // the close has missed this socket
+            from.close();
+            return;
+        }
         int since = changes.get();
         if (since % 2 == 1) {
             return;
