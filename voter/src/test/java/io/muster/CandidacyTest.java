@@ -297,6 +297,15 @@ class CandidacyTest {
     }
 
     @Test
+    void anElectionGetsNoStandby() throws Exception {
+        try (Candidacy first = second.enter("standby");
+                Candidacy next = enterSecond(first, third)) {
+            assertThatThrownBy(() -> Answers.await(voter.admin().setReplicas(next.name(), 2)))
+                    .hasMessageContaining("it is an election, which has one replica");
+        }
+    }
+
+    @Test
     void badUsesAreRefusedAtOnce() {
         assertThatThrownBy(() -> second.enter("a/b")).isInstanceOf(IllegalArgumentException.class);
         try (Candidacy open = second.enter("twice")) {

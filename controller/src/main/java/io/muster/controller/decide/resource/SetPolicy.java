@@ -7,6 +7,7 @@ import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.handover.ResumeChoices;
 import io.muster.controller.decide.request.AdminCommand;
 import io.muster.controller.placement.BrokerIndex;
+import io.muster.controller.placement.Candidacies;
 import io.muster.controller.placement.Handlers;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.FailurePolicy;
@@ -198,6 +199,11 @@ public record SetPolicy(AlterResourceRequest request) implements AdminCommand<Cr
 
     private void check(Resource old, Resource altered, MetadataImage image, DecisionContext context) {
         int replicas = altered.replicationFactor();
+        if (replicas > old.replicationFactor() && Candidacies.isElection(image, old)) {
+            throw refusal()
+                    .conflict("it is an election, which has one replica; its waiting candidates take the place of"
+                            + " standbys, so let more members enter it");
+        }
         ResourceChecks.checkTags(old.name(), altered.requiredTags());
         ResourceChecks.checkProperties(old.name(), altered.policy().properties());
         ResourceChecks.levelProblem(image, altered.policy().proofOfDeath()).ifPresent(refusal()::throwConflict);
