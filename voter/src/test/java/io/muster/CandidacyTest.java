@@ -306,6 +306,14 @@ class CandidacyTest {
     }
 
     @Test
+    void theOnlyCandidateLeavesTheClusterForGood() throws Exception {
+        try (Muster member = node(10).join()) {
+            own(member.enter("last"));
+            assertThat(member.leave(LONG).unregistered()).isTrue();
+        }
+    }
+
+    @Test
     void badUsesAreRefusedAtOnce() {
         assertThatThrownBy(() -> second.enter("a/b")).isInstanceOf(IllegalArgumentException.class);
         try (Candidacy open = second.enter("twice")) {

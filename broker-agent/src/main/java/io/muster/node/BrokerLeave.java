@@ -156,9 +156,11 @@ final class BrokerLeave implements AutoCloseable {
             return;
         }
         BoundedAdmin controller = controller(Waits.deadlineNs(FINISH_TIMEOUT));
-        boolean isEmpty = operationId >= 0 && agent.image().work(nodeId).replicas() == 0;
+        // An election or a singleton that only this process could run is dormant now, so its replica can move.
+        boolean isEmpty = operationId >= 0
+                && agent.image().partitionsOn(nodeId).allMatch(state -> state.resource().isOptional());
         if (isEmpty) {
-            problem = "It has no replicas; see 'muster history --broker " + nodeId + "'.";
+            problem = "It has no work left; see 'muster history --broker " + nodeId + "'.";
         }
         long deadlineNs = Waits.deadlineNs(isEmpty ? UNREGISTER_TIMEOUT : REQUEST_TIMEOUT);
         boolean isUnlisted = isUnlisted(deadlineNs);
