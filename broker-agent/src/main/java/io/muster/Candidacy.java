@@ -45,6 +45,8 @@ public final class Candidacy implements AutoCloseable {
         public void release(Ownership ownership, Duration timeLeft) {}
     };
 
+    private static final long SLICE_NS = 100_000_000;
+
     private final Agent agent;
     private final ElectionEntry entry;
     private final RouteSource routes;
@@ -101,7 +103,7 @@ public final class Candidacy implements AutoCloseable {
 
     private Optional<Leader> owner(long deadlineNs) throws InterruptedException {
         long offset = entry.recordedOffset();
-        if (offset < 0 || !routes.awaitOffset(offset, until(deadlineNs))) {
+        if (offset < 0 || !awaitRoutes(offset, deadlineNs)) {
             return Optional.empty();
         }
         Optional<Leader> owner = routes.leaderOf(name(), 0);
@@ -109,6 +111,18 @@ public final class Candidacy implements AutoCloseable {
         return owner.isEmpty() || owner.get().nodeId() != nodeId || (last != null && last.awaitValid(until(deadlineNs)))
                 ? owner
                 : Optional.empty();
+    }
+
+    /** Closing this candidacy does not wake a thread that waits for the routes, so it waits in slices. */
+    private boolean awaitRoutes(long offset, long deadlineNs) throws InterruptedException {
+        long leftNs;
+        do {
+            leftNs = deadlineNs - System.nanoTime();
+            if (routes.awaitOffset(offset, Duration.ofNanos(Math.min(leftNs, SLICE_NS)))) {
+                return true;
+            }
+        } while (leftNs > SLICE_NS && !hasLeft());
+        return false;
     }
 
     private interface Check<T> {

@@ -13,14 +13,17 @@ import io.muster.client.ResourceSpec;
 import io.muster.config.ports.PortBlock;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
+import io.muster.routes.Leader;
 import io.muster.rpc.v1.ExplainPartitionReply;
 import io.muster.rpc.v1.ExplainPartitionRequest;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -310,6 +313,24 @@ class CandidacyTest {
         try (Muster member = node(10).join()) {
             own(member.enter("last"));
             assertThat(member.leave(LONG).unregistered()).isTrue();
+        }
+    }
+
+    @Test
+    void closingEndsAWaitForRoutesThatLag() throws Exception {
+        try (Muster cut = node(11).join()) {
+            Candidacy candidacy = cut.enter("lagging");
+            own(candidacy);
+            cut.cutOff(true);
+            FutureTask<Optional<Leader>> owner = new FutureTask<>(() -> candidacy.awaitOwner(Duration.ofDays(1)));
+            Thread waiter = new Thread(owner);
+            waiter.start();
+            await().until(() -> waiter.getState() == Thread.State.TIMED_WAITING);
+
+            candidacy.close();
+            await().until(owner::isDone);
+            assertThat(owner.get()).isEmpty();
+            cut.cutOff(false);
         }
     }
 
