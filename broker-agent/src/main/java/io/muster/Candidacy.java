@@ -79,8 +79,10 @@ public final class Candidacy implements AutoCloseable {
     public Optional<Ownership> awaitOwnership(Duration timeout) throws InterruptedException {
         return await(Waits.deadlineNs(timeout), deadlineNs -> {
             Ownership last = entry.ownership();
-            boolean isValid = last != null && last.awaitValid(until(deadlineNs));
-            return isValid ? ownership() : Optional.empty();
+            // No second check of its validity: the end of a suspension that began meanwhile would signal no change.
+            return last != null && last.awaitValid(until(deadlineNs)) && !hasLeft()
+                    ? Optional.of(last)
+                    : Optional.empty();
         });
     }
 
