@@ -335,6 +335,20 @@ class CandidacyTest {
     }
 
     @Test
+    void aSingletonThatWasAnElectionIsNotSaidToHaveCandidates() throws Exception {
+        try (Candidacy candidacy = second.enter("former")) {
+            own(candidacy);
+        }
+        try (Muster member = node(13).singleton("former", new Calls()).join()) {
+            await().atMost(LONG).until(() -> member.leaderOf("former", 0)
+                    .filter(leader -> leader.nodeId() == 13)
+                    .isPresent());
+            assertThatThrownBy(() -> Answers.await(voter.admin().deleteResource("former")))
+                    .hasMessageContaining("it is a singleton, and its code is running on broker 13");
+        }
+    }
+
+    @Test
     void badUsesAreRefusedAtOnce() {
         assertThatThrownBy(() -> second.enter("a/b")).isInstanceOf(IllegalArgumentException.class);
         try (Candidacy open = second.enter("twice")) {

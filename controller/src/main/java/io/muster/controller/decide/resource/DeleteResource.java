@@ -1,6 +1,5 @@
 package io.muster.controller.decide.resource;
 
-import io.muster.controller.placement.Candidacies;
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.KnownResources;
@@ -54,11 +53,14 @@ public record DeleteResource(DeleteResourceRequest request) implements AdminComm
                 .map(Broker::id)
                 .filter(id -> Handlers.handles(image, id, job))
                 .toList();
-        if (!brokers.isEmpty() && Candidacies.isElection(image, job)) {
+        List<Integer> candidates = brokers.stream()
+                .filter(id -> image.broker(id).orElseThrow().isCandidate(job))
+                .toList();
+        if (!candidates.isEmpty()) {
             throw new MusterException(
                     ErrorCode.FAILED_PRECONDITION,
                     "Resource " + job.name() + " cannot be deleted: it is an election that "
-                            + Sentences.first(NAMED_MAX, "broker", brokers)
+                            + Sentences.first(NAMED_MAX, "broker", candidates)
                             + " entered. To leave it without an owner, run 'muster resources pause " + job.name()
                             + "'. To delete it, first let all its candidates leave.");
         }
