@@ -16,10 +16,12 @@ import io.muster.error.MusterException;
 import io.muster.routes.Leader;
 import io.muster.rpc.v1.ExplainPartitionReply;
 import io.muster.rpc.v1.ExplainPartitionRequest;
+import io.muster.rpc.v1.PartitionPhase;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -334,6 +336,30 @@ class CandidacyTest {
         }
     }
 
+    /** The steps of "Replace an ordinary resource" in docs/elections.md. */
+    @Test
+    void anElectionReplacesAnOrdinaryResourceWithoutTwoOwners() throws Exception {
+        Calls old = new Calls();
+        try (Muster member = node(12).resource("poller", ResourceSpec.of(1, 1).onBrokersWith(Map.of("old", "yes")))
+                .set("broker.tags", "old=yes")
+                .handles("poller")
+                .join(old)) {
+            await().atMost(LONG).until(() -> old.calls.contains("lead"));
+            try (Candidacy candidacy = second.enter("poller")) {
+                assertThatThrownBy(() -> own(candidacy)).hasMessageContaining("Replace an ordinary resource");
+
+                Answers.await(voter.admin().setPaused("poller", true));
+                await().atMost(LONG).until(() -> phase("poller") == PartitionPhase.LEADERLESS);
+                assertThat(old.calls).endsWith("release");
+                Answers.await(voter.admin().deleteResource("poller"));
+                await().atMost(LONG).until(() -> candidacy.ownership().isPresent());
+            }
+            await().atMost(LONG).until(() -> phase("poller") == PartitionPhase.LEADERLESS);
+            assertThat(member.health().isReady()).isTrue();
+            assertThat(old.calls).containsOnlyOnce("lead");
+        }
+    }
+
     @Test
     void aSingletonThatWasAnElectionIsNotSaidToHaveCandidates() throws Exception {
         try (Candidacy candidacy = second.enter("former")) {
@@ -365,6 +391,12 @@ class CandidacyTest {
 
     private static List<Integer> candidates(String name) {
         return Answers.await(voter.admin().describeResource(name)).getResource().getCandidatesList();
+    }
+
+    private static PartitionPhase phase(String name) {
+        return Answers.await(voter.admin().describePartition(name, 0))
+                .getPartition()
+                .getPhase();
     }
 
     private static ExplainPartitionReply explain(String name) {
