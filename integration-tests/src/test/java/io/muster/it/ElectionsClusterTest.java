@@ -92,6 +92,12 @@ class ElectionsClusterTest {
                         "waits while broker 2 owns it");
         assertThat(muster("partitions explain job/0"))
                 .contains("Service: dormant.", "no running broker has entered its election", "placeholder");
+        assertThat(muster("brokers describe 2"))
+                .containsPattern("Handles: +only elections")
+                .containsPattern("Elections: +pair, sole, third");
+        assertThat(muster("brokers describe 1"))
+                .containsPattern("Handles: +no application")
+                .doesNotContain("Elections");
         assertThat(muster("brokers explain 2"))
                 .contains("It owns the election pair")
                 .doesNotContain("fair share", "preferred leader");

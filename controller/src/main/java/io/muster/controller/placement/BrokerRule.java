@@ -111,6 +111,7 @@ enum BrokerRule implements PlacementRule {
                 return "handles this resource";
             }
             return standing.broker().workload().equals(HandledResources.NONE)
+                            && standing.broker().entries().isEmpty()
                     ? "runs no application"
                     : "does not handle this resource";
         }

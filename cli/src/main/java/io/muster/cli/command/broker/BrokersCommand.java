@@ -263,8 +263,9 @@ public final class BrokersCommand extends GroupCommand {
                     .add(
                             "Handles",
                             b.getWorkload().getNone()
-                                    ? "no application"
+                                    ? (reply.getElectionsCount() == 0 ? "no application" : "only elections")
                                     : String.join(", ", b.getWorkload().getResourcesList()))
+                    .add("Elections", String.join(", ", reply.getElectionsList()))
                     .add("Address", addressProblem(b));
             BrokerReports.addTo(facts, b);
             facts.print(out);

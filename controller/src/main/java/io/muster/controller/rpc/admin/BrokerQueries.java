@@ -19,6 +19,7 @@ import io.muster.rpc.v1.ListBrokersReply;
 import io.muster.rpc.v1.ListBrokersRequest;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 
 /** Answers queries about brokers. Thread-safe. */
 final class BrokerQueries {
@@ -50,6 +51,7 @@ final class BrokerQueries {
             return DescribeBrokerReply.newBuilder()
                     .setBroker(reads.info(image, broker, reads.voters()))
                     .addAllPartitions(View.partitionsOf(controller.observe(image), broker.id()))
+                    .addAllElections(new TreeSet<>(broker.entries().keySet()))
                     .build();
         });
     }
