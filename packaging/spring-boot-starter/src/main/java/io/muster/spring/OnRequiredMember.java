@@ -23,6 +23,10 @@ import org.springframework.util.ReflectionUtils;
  * application may have a profile that is no member. Creates no bean.
  */
 final class OnRequiredMember implements Condition {
+    /** By name, because an application may lack them. */
+    private static final List<String> STANDARD_ANNOTATIONS = List.of(
+            "jakarta.inject.Inject", "jakarta.annotation.Resource", "javax.inject.Inject", "javax.annotation.Resource");
+
     @Override
     public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
         ConfigurableListableBeanFactory beans = context.getBeanFactory();
@@ -50,7 +54,7 @@ final class OnRequiredMember implements Condition {
         } else {
             Constructor<?>[] constructors = type.getDeclaredConstructors();
             for (Constructor<?> constructor : constructors) {
-                if (constructors.length == 1 || isAutowired(constructor)) {
+                if (constructors.length == 1 || isInjected(constructor)) {
                     addParameters(constructor, found);
                 }
             }
@@ -58,11 +62,11 @@ final class OnRequiredMember implements Condition {
         ReflectionUtils.doWithFields(
                 type,
                 field -> found.add(new DependencyDescriptor(field, true)),
-                field -> field.getType() == Muster.class && isAutowired(field));
+                field -> field.getType() == Muster.class && isInjected(field));
         ReflectionUtils.doWithMethods(
                 type,
                 method -> addParameters(method, found),
-                method -> List.of(method.getParameterTypes()).contains(Muster.class) && isAutowired(method));
+                method -> List.of(method.getParameterTypes()).contains(Muster.class) && isInjected(method));
         return found;
     }
 
@@ -72,8 +76,10 @@ final class OnRequiredMember implements Condition {
         }
     }
 
-    private static boolean isAutowired(AnnotatedElement element) {
+    private static boolean isInjected(AnnotatedElement element) {
         Autowired autowired = AnnotatedElementUtils.findMergedAnnotation(element, Autowired.class);
-        return autowired != null && autowired.required();
+        return autowired != null
+                ? autowired.required()
+                : STANDARD_ANNOTATIONS.stream().anyMatch(name -> AnnotatedElementUtils.isAnnotated(element, name));
     }
 }

@@ -15,6 +15,8 @@ import io.muster.client.ResourceSpec;
 import io.muster.config.ports.FreePorts;
 import io.muster.error.MusterException;
 import io.muster.rpc.v1.ListBrokersRequest;
+import jakarta.annotation.Resource;
+import jakarta.inject.Inject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -395,6 +397,18 @@ class MusterAutoConfigurationTest {
         Muster member;
     }
 
+    static class ByInject {
+        @Inject
+        @SuppressWarnings("NullAway.Init")
+        Muster member;
+    }
+
+    static class ByResource {
+        @Resource
+        @SuppressWarnings("NullAway.Init")
+        Muster member;
+    }
+
     static class BySetter {
         @Autowired
         void enter(Muster member) {
@@ -418,6 +432,8 @@ class MusterAutoConfigurationTest {
         for (ApplicationContextRunner runner : List.of(
                 withoutCustomizer.withBean(Router.class).withPropertyValues("muster.dev=true"),
                 withoutCustomizer.withBean(ByField.class),
+                withoutCustomizer.withBean(ByInject.class),
+                withoutCustomizer.withBean(ByResource.class),
                 withoutCustomizer.withBean(BySetter.class),
                 withoutCustomizer.withConfiguration(AutoConfigurations.of(ByFactoryMethod.class)))) {
             events.clear();
