@@ -60,10 +60,10 @@ public final class Handlers {
                 || (broker.hasCode(resource) && !broker.workload().excludes(resource.name()));
     }
 
-    /** For a single question. */
+    /** For a single question. It reads the other brokers only if they matter: callers ask for every broker and dormant resource. */
     public static boolean handles(MetadataImage image, int id, Resource resource) {
         Broker broker = image.broker(id).orElseThrow();
-        return isIdle(broker)
+        return isIdle(broker) && broker.hasCode(resource)
                 ? new Handlers(image).handles(broker, resource)
                 : hasWorkload(broker, resource) && !lacksList(broker, resource);
     }
