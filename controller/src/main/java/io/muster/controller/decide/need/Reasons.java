@@ -29,10 +29,11 @@ import java.util.List;
 public final class Reasons {
     public static final String AVOIDED =
             "is avoided for some minutes, or until it restarts, because work has failed on it";
-    /** The most brokers whose objections are listed. */
+
     public static final String STAYS_WITH_OWNER =
             "an election stays with its owner until that leaves it, stops or fails, or an operator moves it";
 
+    /** The most brokers whose objections are listed. */
     private static final int NAMED = 5;
 
     /** @param clause for operators */
