@@ -97,7 +97,7 @@ class ElectionsClusterTest {
                 .containsPattern("Elections: +pair, sole, third");
         assertThat(muster("brokers describe 1"))
                 .containsPattern("Handles: +no application")
-                .doesNotContain("Elections");
+                .containsPattern("Elections: +-");
         assertThat(muster("brokers explain 2"))
                 .contains("It owns the election pair")
                 .doesNotContain("fair share", "preferred leader");
