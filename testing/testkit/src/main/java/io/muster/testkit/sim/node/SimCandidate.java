@@ -135,9 +135,10 @@ public final class SimCandidate {
         return mayEnter(resource.name()) && CodeTags.isSingleton(resource);
     }
 
-    /** True if only an entry would let this process run the partition, and it has none. */
+    /** True if only an entry would let this process run the partition, and it has none that the log has recorded. */
     public boolean lacksEntry(PartitionState state) {
-        return needsEntry(state.resource()) && !open.containsKey(state.resource().name());
+        ElectionEntry entry = open.get(state.resource().name());
+        return needsEntry(state.resource()) && (entry == null || entry.recordedOffset() < 0);
     }
 
     /** The agent makes a call. */
