@@ -18,7 +18,8 @@ final class Producer {
     static final String QUEUE = "orders";
     private static final String ID = "id";
     private static final long PAUSE_MS = 10;
-    private static final long BROWSE_TIMEOUT_MS = 20_000;
+    /** Longer than a failover. The client also waits this long if a broker stops while it connects. */
+    private static final long TIMEOUT_MS = 10_000;
 
     private final int node;
     private final int port;
@@ -94,7 +95,7 @@ final class Producer {
             session.start();
             Set<String> ids = new HashSet<>();
             for (long i = 0; i < count; i++) {
-                ClientMessage message = browser.receive(BROWSE_TIMEOUT_MS);
+                ClientMessage message = browser.receive(TIMEOUT_MS);
                 if (message == null) {
                     throw new ActiveMQException("Received only " + i + " of " + count + " messages");
                 }
@@ -112,6 +113,6 @@ final class Producer {
                 .setBlockOnDurableSend(true)
                 .setConnectionTTL(-1)
                 .setClientFailureCheckPeriod(-1)
-                .setCallTimeout(60_000);
+                .setCallTimeout(TIMEOUT_MS);
     }
 }

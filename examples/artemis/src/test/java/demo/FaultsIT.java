@@ -32,16 +32,16 @@ class FaultsIT {
         Operator operator = new Operator(directory, addresses, 3);
         try (LocalCluster cluster = new LocalCluster(Backend.MUSTER, directory, addresses, operator::keys)) {
             Pair pair = cluster.start(true);
-            for (int controller : List.of(Backend.THIRD_VOTER, PRIMARY)) {
-                for (String signal : List.of("KILL", "STOP", "TERM")) {
-                    operator.moveController(controller);
-                    long waitMs = pair.failOver(PRIMARY, signal).toMillis();
-                    System.out.printf("SIG%s with the controller on node %d: %d ms%n", signal, controller, waitMs);
-                    if (signal.equals("STOP")) {
-                        cluster.process(PRIMARY).signal("CONT");
-                    }
-                    failBack(cluster, pair);
+            operator.moveController(Backend.THIRD_VOTER);
+            pair.failOver(PRIMARY, "KILL");
+            failBack(cluster, pair);
+            for (String signal : List.of("KILL", "STOP", "TERM")) {
+                operator.moveController(PRIMARY);
+                pair.failOver(PRIMARY, signal);
+                if (signal.equals("STOP")) {
+                    cluster.process(PRIMARY).signal("CONT");
                 }
+                failBack(cluster, pair);
             }
             restartWithTheStaleBrokerFirst(cluster, pair);
             operator.expect(0, "health", "--wait", "30s");

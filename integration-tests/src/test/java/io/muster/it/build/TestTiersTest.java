@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Every test runs in exactly one of {@code mvn verify}, {@code .ci/run} and the suites of {@code .ci/full}. */
 class TestTiersTest {
     private static final Set<String> SUITES_WITHOUT_TAGS =
-            Set.of("consumers", "examples", "service", "outages", "debezium", "flink");
+            Set.of("consumers", "examples", "service", "outages", "debezium", "flink", "artemis");
     private static final List<String> FILES = filesBelow(new File("..")).toList();
 
     @Test
