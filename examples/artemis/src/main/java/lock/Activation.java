@@ -4,6 +4,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import org.apache.activemq.artemis.core.replication.ReplicationManager;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.ActiveMQServer.SERVER_STATE;
 import org.apache.activemq.artemis.core.server.impl.ActiveMQServerImpl;
 import org.apache.activemq.artemis.core.server.impl.ReplicationPrimaryActivation;
 import org.apache.activemq.artemis.lockmanager.DistributedLock.UnavailableLockListener;
@@ -50,8 +51,11 @@ record Activation(ReplicationPrimaryActivation primary) {
         return (ReplicationManager) REPLICATION.getVolatile(primary);
     }
 
-    /** Returns at once. */
+    /** Returns at once. Artemis logs the event as an error, so a broker that is already stopping does not get it. */
     void stopServer() {
-        primary.onUnavailableLockEvent();
+        SERVER_STATE state = server().getState();
+        if (state != SERVER_STATE.STOPPING && state != SERVER_STATE.STOPPED) {
+            primary.onUnavailableLockEvent();
+        }
     }
 }
