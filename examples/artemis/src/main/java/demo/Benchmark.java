@@ -17,6 +17,8 @@ import java.util.Locale;
 /** Measures both back ends, one after the other, and prints a table. */
 public final class Benchmark {
     private static final int FAULTS = 3;
+    /** For a restarted broker. During its first session timeout, its voter must assume that it has just renewed every lease. */
+    private static final long SETTLING_MS = 1800;
 
     private record Result(List<Duration> kills, List<Duration> provedKills, List<Duration> stops, Elections elections) {}
 
@@ -96,6 +98,7 @@ public final class Benchmark {
     private List<Duration> failOver(String signal) throws IOException, InterruptedException {
         List<Duration> waits = new ArrayList<>();
         for (int fault = 0; fault < FAULTS; fault++) {
+            Thread.sleep(SETTLING_MS);
             waits.add(pair.failOver(active, signal));
             pair.start(active);
             active = pair.other(active);
