@@ -22,7 +22,7 @@ class ExamplesTest {
     private static final Path EXAMPLES = Path.of("..", "examples");
     private static final int GLUE_LINES_MAX = 40;
     private static final Map<String, Integer> LARGER_GLUE_LINES_MAX =
-            Map.of("spring-boot", 50, "kafka-broker", 50, "replicated-log", 100);
+            Map.of("spring-boot", 50, "kafka-broker", 50, "artemis", 95, "replicated-log", 100);
     private static final int HELLO_LINES_MAX = 30;
 
     private static final Pattern SHOWN_FILE = Pattern.compile("(?s)\n`([^`\n]+)`:\n\n```\\w+\n(.*?)```\n");
