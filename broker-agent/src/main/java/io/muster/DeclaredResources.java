@@ -118,9 +118,10 @@ final class DeclaredResources implements AutoCloseable {
                 missing.remove(creation.name);
                 creation.ended.complete(true);
             } else if (!thread.isShutdown()) {
-                creation.failed(failure).ifPresent(delayMs -> byDelayMs
-                        .computeIfAbsent(delayMs, any -> new ArrayList<>())
-                        .add(creation));
+                creation.failed(failure)
+                        .ifPresent(delayMs -> byDelayMs
+                                .computeIfAbsent(delayMs, any -> new ArrayList<>())
+                                .add(creation));
             }
         }
         byDelayMs.forEach((delayMs, retried) -> {

@@ -1,6 +1,5 @@
 package io.muster;
 
-import io.muster.text.OneLine;
 import io.muster.agent.ResourceDetails;
 import io.muster.agent.Workload;
 import io.muster.client.ResourceSpec;
@@ -9,6 +8,7 @@ import io.muster.metadata.image.broker.CodeTags;
 import io.muster.metadata.image.broker.JobOrigins;
 import io.muster.metadata.image.resource.Resource;
 import io.muster.node.config.NodeConfig;
+import io.muster.text.OneLine;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

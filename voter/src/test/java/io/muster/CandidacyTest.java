@@ -366,9 +366,10 @@ class CandidacyTest {
             own(candidacy);
         }
         try (Muster member = node(13).singleton("former", new Calls()).join()) {
-            await().atMost(LONG).until(() -> member.leaderOf("former", 0)
-                    .filter(leader -> leader.nodeId() == 13)
-                    .isPresent());
+            await().atMost(LONG)
+                    .until(() -> member.leaderOf("former", 0)
+                            .filter(leader -> leader.nodeId() == 13)
+                            .isPresent());
             assertThatThrownBy(() -> Answers.await(voter.admin().deleteResource("former")))
                     .hasMessageContaining("it is a singleton, and its code is running on broker 13");
         }
@@ -401,8 +402,7 @@ class CandidacyTest {
 
     private static ExplainPartitionReply explain(String name) {
         return Answers.await(voter.admin()
-                .explainPartition(ExplainPartitionRequest.newBuilder()
-                        .setResource(name)
-                        .build()));
+                .explainPartition(
+                        ExplainPartitionRequest.newBuilder().setResource(name).build()));
     }
 }

@@ -158,7 +158,9 @@ final class BrokerLeave implements AutoCloseable {
         BoundedAdmin controller = controller(Waits.deadlineNs(FINISH_TIMEOUT));
         // An election or a singleton that only this process could run is dormant now, so its replica can move.
         boolean isEmpty = operationId >= 0
-                && agent.image().partitionsOn(nodeId).allMatch(state -> state.resource().isOptional());
+                && agent.image()
+                        .partitionsOn(nodeId)
+                        .allMatch(state -> state.resource().isOptional());
         if (isEmpty) {
             problem = "It has no work left; see 'muster history --broker " + nodeId + "'.";
         }

@@ -75,8 +75,10 @@ public final class StartEvents implements AutoCloseable {
     public synchronized CompletionStage<?> nextJoin() {
         if (nextJoin == null) {
             nextJoin = new CompletableFuture<>();
-            unfencedBefore =
-                    image.get().brokerStream().filter(broker -> !broker.isFenced()).count();
+            unfencedBefore = image.get()
+                    .brokerStream()
+                    .filter(broker -> !broker.isFenced())
+                    .count();
         }
         return nextJoin;
     }

@@ -152,7 +152,8 @@ class CheckpointClusterTest {
             save(owners.of(1), "one");
             save(owners.of(3), "");
 
-            assertThat(IntStream.range(0, 5).mapToObj(p -> read(admin, "orders", p).orElse("none")))
+            assertThat(IntStream.range(0, 5)
+                            .mapToObj(p -> read(admin, "orders", p).orElse("none")))
                     .containsExactly("none", "one", "none", "", "none");
             ListCheckpointsRequest inPages =
                     ListCheckpointsRequest.newBuilder().setPageSize(1).build();

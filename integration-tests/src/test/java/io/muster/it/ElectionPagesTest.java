@@ -98,8 +98,10 @@ public class ElectionPagesTest {
         try (URLClassLoader loader = compile()) {
             Method compactor = loader.loadClass("Pages").getDeclaredMethod("compactor", Muster.class);
 
-            long first = (Long) Objects.requireNonNull(ReflectionSupport.invokeMethod(compactor, null, cluster.member(1)));
-            long second = (Long) Objects.requireNonNull(ReflectionSupport.invokeMethod(compactor, null, cluster.member(2)));
+            long first =
+                    (Long) Objects.requireNonNull(ReflectionSupport.invokeMethod(compactor, null, cluster.member(1)));
+            long second =
+                    (Long) Objects.requireNonNull(ReflectionSupport.invokeMethod(compactor, null, cluster.member(2)));
 
             assertThat(first).isPositive().isLessThan(second);
         }

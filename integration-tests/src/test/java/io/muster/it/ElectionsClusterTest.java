@@ -117,12 +117,16 @@ class ElectionsClusterTest {
             enter(id, entries.getOrDefault(id, ""));
         }
 
-        RestartReport report = restart(RestartScope.ALL, id -> cluster.member(id).enter(entries.getOrDefault(id, "")));
+        RestartReport report =
+                restart(RestartScope.ALL, id -> cluster.member(id).enter(entries.getOrDefault(id, "")));
 
         assertThat(cluster.leaderOf("sole", 0)).isEqualTo(1);
         assertThat(cluster.leaderOf("pair", 0))
                 .as("the candidate that was restarted first")
-                .isEqualTo(report.restarted().stream().filter(id -> id != 1).findFirst().orElseThrow());
+                .isEqualTo(report.restarted().stream()
+                        .filter(id -> id != 1)
+                        .findFirst()
+                        .orElseThrow());
     }
 
     @Test

@@ -118,7 +118,8 @@ final class EntryReports {
 
     private static boolean isRecorded(Current own, Map<String, Long> recorded) {
         return !own.isClosed
-                && recorded.getOrDefault(own.entry.name(), 0L) == own.entry.ref().getId();
+                && recorded.getOrDefault(own.entry.name(), 0L)
+                        == own.entry.ref().getId();
     }
 
     /** Follows the image. Returns the names whose entry it shows or no longer shows since the last call. */
@@ -154,7 +155,8 @@ final class EntryReports {
         new TreeMap<>(self.entries()).forEach((name, id) -> {
             Current own = current.get(name);
             if (own == null || !isRecorded(own, self.entries())) {
-                found.add(new Change(EntryRef.newBuilder().setName(name).setId(id).build(), false));
+                found.add(
+                        new Change(EntryRef.newBuilder().setName(name).setId(id).build(), false));
             }
         });
         for (Current own : current.values()) {
@@ -169,7 +171,8 @@ final class EntryReports {
     private boolean hasLevel(ElectionEntry entry) {
         Feature.CANDIDACY
                 .problemAt(seenLevel, "that")
-                .ifPresent(why -> refuse(entry, "Broker " + me + " cannot enter the election " + entry.name() + ": " + why + "."));
+                .ifPresent(why -> refuse(
+                        entry, "Broker " + me + " cannot enter the election " + entry.name() + ": " + why + "."));
         return Feature.CANDIDACY.isIn(seenLevel);
     }
 

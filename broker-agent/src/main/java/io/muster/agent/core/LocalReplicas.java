@@ -1,6 +1,5 @@
 package io.muster.agent.core;
 
-import io.muster.metadata.image.broker.CodeTags;
 import io.muster.agent.Partition;
 import io.muster.agent.core.lease.Standing;
 import io.muster.agent.core.port.AgentListener;
@@ -9,6 +8,7 @@ import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.broker.CodeTags;
 import io.muster.rpc.v1.CopyUpdate;
 import io.muster.rpc.v1.LossesRecorded;
 import io.muster.rpc.v1.StatusUpdate;
@@ -147,7 +147,8 @@ final class LocalReplicas {
         MetadataImage image = host.image();
         do {
             List<Assignment> changes = reports.entries().follow(image).stream()
-                    .flatMap(name -> image.resource(name).flatMap(resource -> image.partition(resource.id(), 0)).stream())
+                    .flatMap(name ->
+                            image.resource(name).flatMap(resource -> image.partition(resource.id(), 0)).stream())
                     .filter(state -> state.concerns(me))
                     .map(state -> AssignmentReader.read(state, image))
                     .toList();

@@ -77,7 +77,13 @@ record ReplicaTarget(
      */
     ReplicaTarget withoutCode() {
         return new ReplicaTarget(
-                resource, Membership.NONE, leaderEpoch, leads() ? Duty.RESIGN : duty, strikes, awaitsRepair, unconfirmed);
+                resource,
+                Membership.NONE,
+                leaderEpoch,
+                leads() ? Duty.RESIGN : duty,
+                strikes,
+                awaitsRepair,
+                unconfirmed);
     }
 
     ReplicaTarget unassigned() {

@@ -1,12 +1,12 @@
 package io.muster.agent.core;
 
-import io.muster.agent.core.port.ElectionEntries;
 import io.muster.agent.Partition;
 import io.muster.agent.core.FailedPartitions.Failure;
 import io.muster.agent.core.FailedPartitions.Kind;
 import io.muster.agent.core.base.AgentSettings;
 import io.muster.agent.core.base.ApplicationText;
 import io.muster.agent.core.base.Nanos;
+import io.muster.agent.core.port.ElectionEntries;
 import io.muster.agent.core.port.OwnershipHandle;
 import io.muster.client.status.RolloutGates;
 import io.muster.logging.SafeLogger;

@@ -1,10 +1,10 @@
 package io.muster.agent.core;
 
-import io.muster.agent.core.port.ElectionEntries;
 import io.muster.agent.Partition;
 import io.muster.agent.core.base.AgentSettings;
 import io.muster.agent.core.base.ApplicationText;
 import io.muster.agent.core.base.Nanos;
+import io.muster.agent.core.port.ElectionEntries;
 import io.muster.agent.core.session.CapabilityFlags;
 import io.muster.rpc.v1.BrokerVitals;
 import io.muster.rpc.v1.ControllerFailures;

@@ -1,8 +1,5 @@
 package io.muster.agent.shell;
 
-import io.muster.agent.core.port.ElectionEntry;
-import io.muster.agent.core.port.ElectionEntries;
-import java.util.List;
 import io.muster.agent.Partition;
 import io.muster.agent.Workload;
 import io.muster.agent.core.AgentCore;
@@ -12,6 +9,8 @@ import io.muster.agent.core.lease.SuspendAwareClock;
 import io.muster.agent.core.port.AgentListener;
 import io.muster.agent.core.port.AgentListeners;
 import io.muster.agent.core.port.AgentState;
+import io.muster.agent.core.port.ElectionEntries;
+import io.muster.agent.core.port.ElectionEntry;
 import io.muster.agent.core.session.Registrations;
 import io.muster.agent.rpc.OwnVoter;
 import io.muster.agent.rpc.ReconnectThrottle;
@@ -39,6 +38,7 @@ import io.muster.task.ComputeSlots;
 import io.muster.task.Threads;
 import io.muster.task.Waits;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;

@@ -1,10 +1,10 @@
 package io.muster.agent.shell;
 
-import io.muster.agent.core.port.ElectionEntries;
 import io.muster.agent.Partition;
 import io.muster.agent.core.port.AgentOutputs;
 import io.muster.agent.core.port.Callback;
 import io.muster.agent.core.port.CallbackKind;
+import io.muster.agent.core.port.ElectionEntries;
 import io.muster.agent.core.port.OwnershipHandle;
 import io.muster.agent.rpc.SessionClient;
 import io.muster.agent.rpc.VoterConnections;

@@ -1,9 +1,5 @@
 package io.muster.agent.work;
 
-import io.muster.agent.core.port.ElectionEntry;
-import io.muster.agent.core.port.ElectionEntries;
-import java.util.stream.Stream;
-import java.util.List;
 import io.muster.agent.Ownership;
 import io.muster.agent.Partition;
 import io.muster.agent.Preparation;
@@ -11,9 +7,12 @@ import io.muster.agent.Workload;
 import io.muster.agent.core.base.ApplicationText;
 import io.muster.agent.core.port.Callback;
 import io.muster.agent.core.port.CallbackKind;
+import io.muster.agent.core.port.ElectionEntries;
+import io.muster.agent.core.port.ElectionEntry;
 import io.muster.agent.core.port.PreparationHandle;
 import java.time.Duration;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -21,6 +20,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The embedded application. Every call of a {@link Workload} method is made here, through the {@link Boundary}. Thread-safe. */

@@ -1,12 +1,12 @@
 package io.muster.agent.work;
 
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.atomic.AtomicBoolean;
 import io.muster.task.Surviving;
 import io.muster.task.Threads;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 
 /** Checks the application's health on a thread of its own, and treats a check that hangs as unhealthy. Thread-safe. */
@@ -26,7 +26,8 @@ public final class HealthProbe implements AutoCloseable {
     public HealthProbe(Application application, LongSupplier clock) {
         this.application = application;
         this.clock = clock;
-        this.thread = new ScheduledThreadPoolExecutor(1, Threads.daemons("muster-health"), new ThreadPoolExecutor.DiscardPolicy());
+        this.thread = new ScheduledThreadPoolExecutor(
+                1, Threads.daemons("muster-health"), new ThreadPoolExecutor.DiscardPolicy());
     }
 
     /** Starts checking, with this pause between two checks, unless it has started or the application has no check yet. */

@@ -1,6 +1,5 @@
 package io.muster.agent.core;
 
-import io.muster.agent.core.port.ElectionEntries;
 import io.muster.agent.Ownership;
 import io.muster.agent.Partition;
 import io.muster.agent.core.base.AgentSettings;
@@ -11,6 +10,7 @@ import io.muster.agent.core.port.AgentOutputs;
 import io.muster.agent.core.port.AgentState;
 import io.muster.agent.core.port.Callback;
 import io.muster.agent.core.port.CallbackKind;
+import io.muster.agent.core.port.ElectionEntries;
 import io.muster.agent.core.port.OwnershipHandle;
 import io.muster.agent.core.port.ReleaseOutcome;
 import io.muster.agent.script.LogScript;

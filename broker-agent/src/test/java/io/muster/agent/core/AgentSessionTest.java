@@ -381,7 +381,8 @@ class AgentSessionTest {
         assertThat(rig.sent)
                 .as("without the heartbeat, the controller would count the stop as a crash")
                 .satisfiesExactly(
-                        first -> assertThat(first.getHeartbeat().getWantsToStop()).isTrue(),
+                        first -> assertThat(first.getHeartbeat().getWantsToStop())
+                                .isTrue(),
                         second -> assertThat(second.hasFarewell()).isTrue());
 
         commitFarewell();

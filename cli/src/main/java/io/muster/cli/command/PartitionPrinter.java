@@ -82,7 +82,9 @@ public final class PartitionPrinter {
                                 + "; 'muster health' says how to resume"
                         : "no replica is known to have its data; choose one with 'muster partitions elect --unclean --to'";
             case NEW_HOST ->
-                p.getElection() && p.getDormant() ? "waiting for a candidate" : "waiting for an eligible broker to join";
+                p.getElection() && p.getDormant()
+                        ? "waiting for a candidate"
+                        : "waiting for an eligible broker to join";
             case PLACEMENT -> "waiting a few seconds for broker " + awaited(p) + ", then moving to another broker";
             case RESUMPTION -> "its resource is paused";
             case WAITS_FOR_NOTHING, RELEASE_OF_OWNER, RELEASE_BY_OPERATOR, UNRECOGNIZED -> "";

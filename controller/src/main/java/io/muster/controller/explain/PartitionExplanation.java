@@ -1,15 +1,14 @@
 package io.muster.controller.explain;
 
-import io.muster.controller.placement.Dormancy;
-import io.muster.controller.placement.Candidacies;
-import java.util.List;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.need.Need;
 import io.muster.controller.decide.need.Reasons;
 import io.muster.controller.placement.Blocker;
 import io.muster.controller.placement.BrokerIndex;
+import io.muster.controller.placement.Candidacies;
 import io.muster.controller.placement.Colocation;
+import io.muster.controller.placement.Dormancy;
 import io.muster.controller.placement.FinalReplicas;
 import io.muster.controller.placement.MoveBudget;
 import io.muster.controller.placement.Question;
@@ -21,6 +20,7 @@ import io.muster.metadata.image.PartitionState;
 import io.muster.rpc.v1.BrokerAnswer;
 import io.muster.rpc.v1.ExplainPartitionReply;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -158,7 +158,8 @@ public final class PartitionExplanation {
     private String balance() {
         List<Integer> candidates = Candidacies.of(image, state.resource());
         if (!candidates.isEmpty()) {
-            return "It does not move: " + Reasons.STAYS_WITH_OWNER + ". Entered: " + Sentences.brokers(candidates) + ".";
+            return "It does not move: " + Reasons.STAYS_WITH_OWNER + ". Entered: " + Sentences.brokers(candidates)
+                    + ".";
         }
         if (image.sets().isPinned(state.slot())) {
             return "It does not move: an operator has pinned it; 'muster partitions unpin " + state.name()

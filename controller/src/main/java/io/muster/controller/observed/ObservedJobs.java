@@ -62,9 +62,7 @@ public final class ObservedJobs {
     }
 
     private static boolean isCurrent(@Nullable Entry entry, PartitionState state) {
-        return entry != null
-                && entry.leaderEpoch() == state.leaderEpoch()
-                && state.owner() != PartitionState.NONE;
+        return entry != null && entry.leaderEpoch() == state.leaderEpoch() && state.owner() != PartitionState.NONE;
     }
 
     private boolean hasReportedAll(PartitionState state) {

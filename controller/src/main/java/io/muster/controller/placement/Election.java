@@ -9,7 +9,12 @@ public enum Election {
     /** Replicas that have all the data. */
     CLEAN(PLANNED, Candidates.READY_LAST_RESORT, Candidates.ELIGIBLE, Candidates.ELIGIBLE_LAST_RESORT),
     /** A stateless partition without a ready replica. */
-    STATELESS(Candidates.STATELESS, Candidates.ADOPTER, Candidates.ENTERED, Candidates.STATELESS_LAST_RESORT, Candidates.ENTERED_LAST_RESORT),
+    STATELESS(
+            Candidates.STATELESS,
+            Candidates.ADOPTER,
+            Candidates.ENTERED,
+            Candidates.STATELESS_LAST_RESORT,
+            Candidates.ENTERED_LAST_RESORT),
     FAILOVER(CLEAN, STATELESS.order),
     /** The broker that prepares a stateless partition while its leader still serves it. */
     WARM_UP(Candidates.STATELESS, Candidates.STATELESS_NEW_HOST),

@@ -1,10 +1,10 @@
 package io.muster.controller.placement;
 
-import io.muster.metadata.image.broker.CodeTags;
 import static io.muster.metadata.image.PartitionState.NONE;
 
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.broker.CodeTags;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.BooleanSupplier;

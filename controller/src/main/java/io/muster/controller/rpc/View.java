@@ -1,12 +1,12 @@
 package io.muster.controller.rpc;
 
-import io.muster.controller.placement.Candidacies;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.operation.OperationProgress;
 import io.muster.controller.decide.resource.CreateResource;
 import io.muster.controller.liveness.BrokerLiveness;
 import io.muster.controller.observed.Observation;
+import io.muster.controller.placement.Candidacies;
 import io.muster.controller.placement.Dormancy;
 import io.muster.log.v1.OperationRecord;
 import io.muster.metadata.image.BrokerWork;

@@ -1,9 +1,5 @@
 package io.muster.controller.session;
 
-import io.muster.controller.decide.resource.LeaveElections;
-import io.muster.controller.decide.resource.EnterElection;
-import io.muster.rpc.v1.EntryRefusal;
-import java.util.function.Consumer;
 import com.google.protobuf.MessageLite;
 import io.muster.controller.decide.Command;
 import io.muster.controller.decide.balance.ReportLoads;
@@ -13,12 +9,15 @@ import io.muster.controller.decide.handover.ReportLostReplicas;
 import io.muster.controller.decide.handover.ReportReady;
 import io.muster.controller.decide.handover.ReportReleased;
 import io.muster.controller.decide.handover.ReportWritten;
+import io.muster.controller.decide.resource.EnterElection;
+import io.muster.controller.decide.resource.LeaveElections;
 import io.muster.controller.decide.suspicion.Parking;
 import io.muster.controller.decide.suspicion.ReportLeads;
 import io.muster.controller.submit.Errors;
 import io.muster.controller.submit.Submitter;
 import io.muster.error.ErrorCode;
 import io.muster.logging.SafeLogger;
+import io.muster.rpc.v1.EntryRefusal;
 import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.LeadReport;
 import io.muster.rpc.v1.LossesRecorded;
@@ -31,6 +30,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -91,7 +91,8 @@ final class ReportQueue {
                 && add(candidates, ElectByPosition::new)
                 && ((ready.isEmpty() && unready.isEmpty())
                         || add(new ReportReady(broker, epoch, ready, unready), size(ready) + size(unready)))
-                // Before the releases, which a broker reports without waiting for the revoke of an election that it left.
+                // Before the releases, which a broker reports without waiting for the revoke of an election that it
+                // left.
                 && add(heartbeat.getLeftElectionsList(), left -> new LeaveElections(broker, epoch, left))
                 && add(heartbeat.getReleasedList(), released -> new ReportReleased(broker, epoch, released))
                 && heartbeat.getEnteredElectionsList().stream()

@@ -147,7 +147,8 @@ class BalanceDutyTest {
             duty.run(image, now * MS, now);
         }
         assertThat(queue.submitted)
-                .filteredOn(round -> round instanceof Balance balance && balance.throttle().startsMoves())
+                .filteredOn(round ->
+                        round instanceof Balance balance && balance.throttle().startsMoves())
                 .hasSize(2);
     }
 }

@@ -345,8 +345,7 @@ class DeathProofTest {
             addresses.listen(5);
             frozen.beat();
             rig.pass(200);
-            assertThat(rig.controller.liveness().view(5, rig.nowNs).address())
-                    .isEqualTo(AddressState.ADDRESS_VERIFIED);
+            assertThat(rig.controller.liveness().view(5, rig.nowNs).address()).isEqualTo(AddressState.ADDRESS_VERIFIED);
         }
     }
 

@@ -42,7 +42,8 @@ class EntryBeforeFinalizeTest {
             nodes.ask("features finalize");
 
             await().atMost(Nodes.TIMEOUT)
-                    .until(() -> entries.stream().allMatch(entry -> entry.ownership().isPresent()));
+                    .until(() ->
+                            entries.stream().allMatch(entry -> entry.ownership().isPresent()));
             assertThat(brokerOnly.health().warnings()).noneMatch(warning -> warning.startsWith("election"));
         }
     }

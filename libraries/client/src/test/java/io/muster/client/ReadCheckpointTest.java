@@ -71,7 +71,8 @@ class ReadCheckpointTest {
         @Override
         public void listResources(ListResourcesRequest request, StreamObserver<ListResourcesReply> out) {
             out.onNext(ListResourcesReply.newBuilder()
-                    .addResources(ResourceInfo.newBuilder().setName("orders").setPartitions(request.getStrict() ? 3 : 1))
+                    .addResources(
+                            ResourceInfo.newBuilder().setName("orders").setPartitions(request.getStrict() ? 3 : 1))
                     .build());
             out.onCompleted();
         }

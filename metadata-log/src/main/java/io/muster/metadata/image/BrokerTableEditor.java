@@ -1,7 +1,5 @@
 package io.muster.metadata.image;
 
-import io.muster.metadata.image.resource.Resource;
-import io.muster.log.v1.CandidacyRecord;
 import static io.muster.metadata.image.InvariantViolation.check;
 
 import io.muster.log.v1.Batch;
@@ -14,6 +12,7 @@ import io.muster.log.v1.BrokerState;
 import io.muster.log.v1.BrokerStateRecord;
 import io.muster.log.v1.BrokerTraitsRecord;
 import io.muster.log.v1.BrokerWorkloadRecord;
+import io.muster.log.v1.CandidacyRecord;
 import io.muster.log.v1.CordonRecord;
 import io.muster.log.v1.Duty;
 import io.muster.metadata.image.broker.Absence;
@@ -21,6 +20,7 @@ import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.broker.BrokerOrders;
 import io.muster.metadata.image.broker.Losses;
 import io.muster.metadata.image.broker.RemovedBroker;
+import io.muster.metadata.image.resource.Resource;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.muster.metadata.image;
 
-import java.util.Set;
 import io.muster.log.v1.BrokerTraitsRecord;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.broker.HandledResources;
 import io.muster.metadata.image.resource.Resource;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Estimates the heap that metadata takes on a voter, in bytes. Text counts twice, because a snapshot for a client holds a full copy of it.

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 public final class ElectionEntry {
     private final EntryRef ref;
     private final Workload workload;
-    private final AtomicReference<CompletableFuture<Void>> nextChange = new AtomicReference<>(new CompletableFuture<>());
+    private final AtomicReference<CompletableFuture<Void>> nextChange =
+            new AtomicReference<>(new CompletableFuture<>());
     private final CompletableFuture<Void> left = new CompletableFuture<>();
     private volatile long recordedOffset = -1;
     private volatile String refusal = "";

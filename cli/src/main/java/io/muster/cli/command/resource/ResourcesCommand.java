@@ -1,6 +1,5 @@
 package io.muster.cli.command.resource;
 
-import java.util.stream.Collectors;
 import io.muster.cli.command.ChangeArguments;
 import io.muster.cli.command.ClusterCommand;
 import io.muster.cli.command.GroupCommand;
@@ -28,6 +27,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -305,7 +305,9 @@ public final class ResourcesCommand extends GroupCommand {
                 facts.add("Dormant", "yes");
             }
             if (r.getCandidatesCount() > 0) {
-                facts.add("Candidates", r.getCandidatesList().stream().map(String::valueOf).collect(Collectors.joining(", ")));
+                facts.add(
+                        "Candidates",
+                        r.getCandidatesList().stream().map(String::valueOf).collect(Collectors.joining(", ")));
             }
             FailureArguments.show(r, facts);
             if (r.getFailures().getReplicated()) {

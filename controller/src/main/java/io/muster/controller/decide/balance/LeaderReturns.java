@@ -58,7 +58,9 @@ final class LeaderReturns {
             return;
         }
         int to = need.destination();
-        if (isThrottled(state.leader()) || isThrottled(to) || transitions.handOvers().incoming(to) >= throttle.of(to)) {
+        if (isThrottled(state.leader())
+                || isThrottled(to)
+                || transitions.handOvers().incoming(to) >= throttle.of(to)) {
             postponed++;
             return;
         }

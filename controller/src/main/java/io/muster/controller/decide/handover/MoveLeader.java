@@ -1,7 +1,5 @@
 package io.muster.controller.decide.handover;
 
-import io.muster.controller.placement.Elections;
-import io.muster.controller.placement.Candidacies;
 import static io.muster.metadata.image.PartitionState.NONE;
 
 import io.muster.controller.decide.Decision;
@@ -12,7 +10,9 @@ import io.muster.controller.decide.Refusal;
 import io.muster.controller.decide.request.AdminCommand;
 import io.muster.controller.decide.request.OperatorDecision;
 import io.muster.controller.placement.Blocker;
+import io.muster.controller.placement.Candidacies;
 import io.muster.controller.placement.Colocation;
+import io.muster.controller.placement.Elections;
 import io.muster.controller.placement.Question;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;

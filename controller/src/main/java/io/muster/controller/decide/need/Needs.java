@@ -1,6 +1,5 @@
 package io.muster.controller.decide.need;
 
-import io.muster.controller.placement.Candidacies;
 import static io.muster.metadata.image.PartitionState.NONE;
 
 import io.muster.controller.decide.DecisionContext;
@@ -9,6 +8,7 @@ import io.muster.controller.decide.need.Need.Wait;
 import io.muster.controller.placement.Answer;
 import io.muster.controller.placement.Blocker;
 import io.muster.controller.placement.BrokerIndex;
+import io.muster.controller.placement.Candidacies;
 import io.muster.controller.placement.Colocation;
 import io.muster.controller.placement.Neighbours;
 import io.muster.controller.placement.Owners;

@@ -1,8 +1,8 @@
 package io.muster.controller.decide.operation;
 
-import io.muster.controller.placement.Candidacies;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.placement.BrokerIndex;
+import io.muster.controller.placement.Candidacies;
 import io.muster.controller.placement.Dormancy;
 import io.muster.controller.placement.Question;
 import io.muster.log.v1.OperationRecord;

@@ -1,6 +1,5 @@
 package io.muster.controller.decide.operation;
 
-import io.muster.controller.placement.Candidacies;
 import io.muster.client.status.BrokerHealth;
 import io.muster.client.status.RolloutGates;
 import io.muster.controller.decide.DecisionContext;
@@ -9,6 +8,7 @@ import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.Voters;
 import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.BrokerUse;
+import io.muster.controller.placement.Candidacies;
 import io.muster.controller.placement.Dormancy;
 import io.muster.controller.placement.Evidence;
 import io.muster.controller.placement.MoveBudget;

@@ -83,7 +83,8 @@ public record EnterElection(int id, long epoch, EntryRef entry) implements Comma
                     + " the partitions of a resource instead of a name for each key");
         }
         if (brokers.isFull(brokers.indexOf(id))) {
-            throw refusal.conflict("it has reached its replica limit; give it more heap or a higher broker.replicas.max");
+            throw refusal.conflict(
+                    "it has reached its replica limit; give it more heap or a higher broker.replicas.max");
         }
         brokers.setUse(id, BrokerUse.OPEN); // the only candidate leads as a last resort
         CreateResourceRequest request = CreateResourceRequest.newBuilder()

@@ -145,7 +145,9 @@ class CandidacyDecisionsTest {
         decider.reportLoads(state -> state.resource().isOptional() ? 800 : 100);
 
         assertNoElectionMoves();
-        assertThat(decider.image().work(1).replicasIn(decider.partition("orders", 0).resource()))
+        assertThat(decider.image()
+                        .work(1)
+                        .replicasIn(decider.partition("orders", 0).resource()))
                 .as("the other work makes room")
                 .isZero();
     }

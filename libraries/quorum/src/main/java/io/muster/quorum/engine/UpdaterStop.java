@@ -27,7 +27,8 @@ final class UpdaterStop {
     }
 
     void stopIfFailed() {
-        if (updater.isInitialized() && String.valueOf(read(state, updater.get())).equals("EXCEPTION")) {
+        if (updater.isInitialized()
+                && String.valueOf(read(state, updater.get())).equals("EXCEPTION")) {
             call(stop, updater.get());
         }
     }

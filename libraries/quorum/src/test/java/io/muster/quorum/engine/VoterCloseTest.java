@@ -73,15 +73,21 @@ class VoterCloseTest {
             leader.log.takeSnapshot().toCompletableFuture().get();
             Node added = quorum.startNewcomer(2);
             int port = QuorumHarness.freePort();
-            try (var relay = new Relay(port, added.log.division().getRaftServer().getServerRpc().getInetSocketAddress().getPort())) {
+            try (var relay = new Relay(
+                    port,
+                    added.log
+                            .division()
+                            .getRaftServer()
+                            .getServerRpc()
+                            .getInetSocketAddress()
+                            .getPort())) {
                 relay.limit(100_000);
                 var change = leader.log.changeVoters(
                         leader.log.seats(),
-                        List.of(
-                                leader.log.seats().get(0),
-                                new VoterSeat(added.log.raftId(), 2, "127.0.0.1:" + port)));
+                        List.of(leader.log.seats().get(0), new VoterSeat(added.log.raftId(), 2, "127.0.0.1:" + port)));
                 await().atMost(QuorumHarness.PATIENCE)
-                        .until(() -> openSnapshots(quorum) > 0 || change.toCompletableFuture().isDone());
+                        .until(() -> openSnapshots(quorum) > 0
+                                || change.toCompletableFuture().isDone());
                 assertThat(change).isNotDone();
             }
 
@@ -94,8 +100,8 @@ class VoterCloseTest {
         try (Stream<Path> descriptors = Files.list(Path.of("/proc/self/fd"))) {
             return descriptors
                     .map(VoterCloseTest::target)
-                    .filter(file ->
-                            file.startsWith(own) && String.valueOf(file.getFileName()).startsWith("snapshot"))
+                    .filter(file -> file.startsWith(own)
+                            && String.valueOf(file.getFileName()).startsWith("snapshot"))
                     .count();
         }
     }

@@ -1,6 +1,5 @@
 package io.muster.metadata.image.broker;
 
-import io.muster.metadata.image.resource.Resource;
 import io.muster.log.v1.BrokerRecord;
 import io.muster.log.v1.BrokerState;
 import io.muster.log.v1.BrokerStateRecord;
@@ -8,6 +7,7 @@ import io.muster.log.v1.BrokerTraitsRecord;
 import io.muster.log.v1.BrokerVersion;
 import io.muster.log.v1.Duty;
 import io.muster.log.v1.Inventory;
+import io.muster.metadata.image.resource.Resource;
 import io.muster.net.HostPort;
 import java.util.Map;
 
@@ -89,7 +89,8 @@ public record Broker(
 
     /** True if it has all of {@code wanted}, with the same values. An entry counts as the code tag of its election. */
     public boolean carries(Map<String, String> wanted) {
-        return tags().entrySet().containsAll(CodeTags.without(entries.keySet(), wanted).entrySet());
+        return tags().entrySet()
+                .containsAll(CodeTags.without(entries.keySet(), wanted).entrySet());
     }
 
     /** True if it has entered the election of this resource. */

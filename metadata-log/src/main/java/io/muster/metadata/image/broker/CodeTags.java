@@ -1,9 +1,9 @@
 package io.muster.metadata.image.broker;
 
-import java.util.Set;
 import io.muster.metadata.image.resource.Resource;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The reserved tags that say which code a process has. Operators cannot change them on a broker or a resource. Unlike with other tags, a

@@ -46,7 +46,8 @@ final class TestMember {
     }
 
     boolean leads(String resource, int partition) {
-        return owned().anyMatch(led -> led.number() == partition && led.resource().equals(resource));
+        return owned().anyMatch(
+                        led -> led.number() == partition && led.resource().equals(resource));
     }
 
     private Stream<Partition> owned() {

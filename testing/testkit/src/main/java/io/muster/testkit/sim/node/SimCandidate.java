@@ -144,7 +144,11 @@ public final class SimCandidate {
     /** The agent makes a call. */
     void called(Callback call) {
         Partition partition = call.partition();
-        if ((call.kind() != CallbackKind.PREPARE && call.kind() != CallbackKind.LEAD) || core.image().resource(partition.resourceId()).filter(this::needsEntry).isEmpty()) {
+        if ((call.kind() != CallbackKind.PREPARE && call.kind() != CallbackKind.LEAD)
+                || core.image()
+                        .resource(partition.resourceId())
+                        .filter(this::needsEntry)
+                        .isEmpty()) {
             return;
         }
         ElectionEntry entry = entries.of(partition);

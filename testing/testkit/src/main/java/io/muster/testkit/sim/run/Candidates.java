@@ -55,7 +55,8 @@ final class Candidates {
         String name = names.get(random.nextInt(8) == 0 ? 0 : random.nextInt(1, names.size()));
         int owner = cluster.view().leaderOf(name, 0).orElse(-1);
         switch (random.nextInt(12)) {
-            case 0 -> brokers(broker -> true).forEach(broker -> broker.candidate().leave(name));
+            case 0 ->
+                brokers(broker -> true).forEach(broker -> broker.candidate().leave(name));
             case 1, 2, 3 -> changeOne(name, broker -> broker.id() == owner);
             case 4, 5, 6 ->
                 changeOne(name, broker -> broker.isLeaving() || !broker.core().hasLease());

@@ -112,8 +112,7 @@ final class ElectionOracle {
     /** The broker has reported a failure, and its application has given a cause. */
     private static boolean isFailure(Applied applied, SimBroker process, Partition partition) {
         CauseKind cause = applied.batch().getCause().getKind();
-        return (cause == CauseKind.LEAD_FAILED || cause == CauseKind.READY_CHANGE)
-                && process.mayHaveFailed(partition);
+        return (cause == CauseKind.LEAD_FAILED || cause == CauseKind.READY_CHANGE) && process.mayHaveFailed(partition);
     }
 
     // ---- served or dormant
@@ -142,8 +141,9 @@ final class ElectionOracle {
     private Optional<Problem> problem(String name) {
         MetadataImage image = cluster.invariants().image();
         Resource resource = image.resource(name).orElse(null);
-        List<ElectionEntry> entries =
-                processes().flatMap(each -> each.candidate().entry(name).stream()).toList();
+        List<ElectionEntry> entries = processes()
+                .flatMap(each -> each.candidate().entry(name).stream())
+                .toList();
         if (!Feature.CANDIDACY.isIn(image.formatLevel()) || (resource != null && !CodeTags.isSingleton(resource))) {
             return unless(entries.stream().noneMatch(entry -> entry.refusal().isEmpty()), "a refusal is not reported");
         }
@@ -173,7 +173,10 @@ final class ElectionOracle {
     private boolean isShownDormant(String name) {
         SimVoter controller = cluster.controller();
         return controller != null
-                && cluster.bugs().status(controller.status()).getDormantResourcesList().contains(name);
+                && cluster.bugs()
+                        .status(controller.status())
+                        .getDormantResourcesList()
+                        .contains(name);
     }
 
     /** Another candidate takes over, or there is none, so no broker is needed for the name. */

@@ -145,7 +145,9 @@ final class Operator {
     }
 
     private boolean isElection(PartitionState state) {
-        return SimSettings.elections(cluster.features()).contains(state.resource().name()) && state.resource().isOptional();
+        return SimSettings.elections(cluster.features())
+                        .contains(state.resource().name())
+                && state.resource().isOptional();
     }
 
     LeavingBrokers leaving() {

@@ -49,10 +49,9 @@ final class ResourceOrders {
     }
 
     void create(MetadataImage image) {
-        boolean hasRoom = image.resourceCount() < MAX_RESOURCES + (has(SimFeature.ELECTIONS) ? SimSettings.ELECTIONS.size() : 0);
-        if (has(SimFeature.AFFINITY)
-                && hasRoom && random.nextInt(4) == 0
-                && image.resourceCount() > 0) {
+        boolean hasRoom =
+                image.resourceCount() < MAX_RESOURCES + (has(SimFeature.ELECTIONS) ? SimSettings.ELECTIONS.size() : 0);
+        if (has(SimFeature.AFFINITY) && hasRoom && random.nextInt(4) == 0 && image.resourceCount() > 0) {
             createBeside(any(image));
         } else if (hasRoom) {
             create(

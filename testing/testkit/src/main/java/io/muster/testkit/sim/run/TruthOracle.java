@@ -243,7 +243,8 @@ final class TruthOracle {
                             13,
                             process == null
                                     || HandledWork.hasCode(observation.image(), id, state)
-                                    || process.candidate().mayEnter(state.resource().name()) // it checks each call
+                                    || process.candidate()
+                                            .mayEnter(state.resource().name()) // it checks each call
                                     || process.journal().of(SimData.name(state)).changes() == 0,
                             () -> "an application is called for work that it cannot run: " + state + " on broker "
                                     + id);

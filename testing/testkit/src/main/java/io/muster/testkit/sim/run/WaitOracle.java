@@ -134,7 +134,8 @@ final class WaitOracle {
                         || failures.leads().containsKey(state.slot())
                         || failures.stalls().keySet().stream().anyMatch(id -> id.slot() == state.slot());
             case GUARDED_ACTION -> !failures.busy().isEmpty();
-            case ELECTION -> image.brokerStream().anyMatch(broker -> broker.isLive() && broker.isCandidate(state.resource()));
+            case ELECTION ->
+                image.brokerStream().anyMatch(broker -> broker.isLive() && broker.isCandidate(state.resource()));
             case PINNED -> image.sets().isPinned(state.slot());
             case ROLLOUT -> Rollout.of(image).isActive();
             case BALANCE_PAUSE -> context.clockMs() < image.balancePausedUntilMs();

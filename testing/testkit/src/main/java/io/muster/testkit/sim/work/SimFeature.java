@@ -1,6 +1,5 @@
 package io.muster.testkit.sim.work;
 
-
 /** The features of Muster that a run may use. Each comment says when the feature counts as used. */
 public enum SimFeature {
     /** A write to a durable partition was acknowledged. */
