@@ -3,6 +3,7 @@ package io.muster.agent.core.port;
 import io.muster.agent.Ownership;
 import io.muster.agent.Workload;
 import io.muster.rpc.v1.EntryRef;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -57,12 +58,12 @@ public final class ElectionEntry {
 
     /** Completes at the next change. Take it before reading the state, so that no change is missed. */
     public CompletableFuture<Void> nextChange() {
-        return nextChange.get();
+        return Objects.requireNonNull(nextChange.get());
     }
 
     /** Wakes the threads that wait for a change. */
     public void signal() {
-        nextChange.getAndSet(new CompletableFuture<>()).complete(null);
+        Objects.requireNonNull(nextChange.getAndSet(new CompletableFuture<>())).complete(null);
     }
 
     /** @param offset -1 if the log no longer shows the entry */
