@@ -62,6 +62,9 @@ public final class Rig implements AutoCloseable {
     /** True while the decision loop is stuck. */
     public boolean loopStalled;
 
+    /** How often the decision loop was asked to run. */
+    public int loopWakeUps;
+
     public DecisionMaker maker = DecisionMaker.HONEST;
 
     /** Also hears the log. */
@@ -85,7 +88,7 @@ public final class Rig implements AutoCloseable {
                 () -> nowNs,
                 () -> 1_700_000_000_000L + nowNs / MS + wallOffMs,
                 loopTasks::add,
-                () -> {},
+                () -> loopWakeUps++,
                 () -> {},
                 new CurrentMaker());
         controller = new ControllerRuntime(

@@ -72,7 +72,7 @@ final class BalanceDuty {
         isResumed = true;
     }
 
-    /** The last round ran out of budget, which hand-overs have freed since. */
+    /** The last round ran out of budget or reached a limit, and there is room now. */
     void hasMore() {
         hasMore = true;
         isResumed = true;
@@ -94,9 +94,12 @@ final class BalanceDuty {
 
     void run(MetadataImage committed, long nowNs, long clockMs) {
         DutySettings now = settings.get();
+        if (pace.endQuickSteps(nowNs)) {
+            hasMore();
+        }
         boolean isDue = isAwaited || nowNs - lastNs >= now.balanceIntervalNs() || nowNs >= continuesNs(committed, now);
         if (!isDue && isResumed && !underWay && nowNs - lastRoundNs >= handOverPauseNs(committed)) {
-            continueHandOvers(now.balance(), nowNs);
+            continueHandOvers(now.balance(), committed, nowNs);
         }
         if (!isDue && nowNs - lastTickNs < TICK_NS) {
             return;
@@ -154,7 +157,7 @@ final class BalanceDuty {
                 && (balancedWithThrottle.equals(Throttle.NONE) || balancedWithThrottle.equals(command.throttle()))) {
             return;
         }
-        begin(nowNs);
+        begin(committed, nowNs);
         hasMore = false;
         long loadsBefore = loads;
         moves.roundBegins(committed, recent);
@@ -180,14 +183,15 @@ final class BalanceDuty {
                 });
     }
 
-    private void begin(long nowNs) {
+    private void begin(MetadataImage committed, long nowNs) {
+        pace.timeSteps(committed, nowNs);
         underWay = true;
         isResumed = false;
         lastRoundNs = nowNs;
     }
 
-    private void continueHandOvers(Balance unthrottled, long nowNs) {
-        begin(nowNs);
+    private void continueHandOvers(Balance unthrottled, MetadataImage committed, long nowNs) {
+        begin(committed, nowNs);
         commands.normal(
                 unthrottled.throttled(pace.nextRound(nowNs).onlyHandOvers()),
                 nowNs,

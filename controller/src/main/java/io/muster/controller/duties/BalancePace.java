@@ -3,16 +3,21 @@ package io.muster.controller.duties;
 import io.muster.controller.decide.balance.Throttle;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.ImageDelta;
+import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.IntUnaryOperator;
 import java.util.function.LongFunction;
 
 /**
  * Keeps balance from adding to an overload. A broker that shows strain (a late renewal of its lease, a missed release deadline) is left
  * alone for a while. Then it takes part in a few changes in each round, twice as many each second, like one that has just returned. In
- * an overload, the same holds for the whole cluster. Not thread-safe.
+ * an overload, the same holds for the whole cluster. A returned broker without strain that starts its partitions quickly doubles at once. Not thread-safe.
  */
 final class BalancePace {
     private static final SafeLogger LOG = SafeLogger.of(BalancePace.class);
@@ -30,18 +35,31 @@ final class BalancePace {
     /** After this time a ramp no longer limits anything. */
     static final long RAMP_NS = 12 * SECOND_NS;
 
+    /** A step of a ramp ends early if the broker starts half of its partitions in this time, from the round on. */
+    static final long QUICK_STEP_NS = 100_000_000;
+
+    /** @param leaders the broker has made the step when it serves so many */
+    private record Step(long beganNs, int leaders) {}
+
+    private final IntUnaryOperator settledLeaders;
     private final LongFunction<Map<Integer, Long>> strainNs;
     private final LongFunction<OptionalLong> overloadNs;
 
     /** By broker, when its ramp begins. */
     private final Map<Integer, Long> rampNs = new HashMap<>();
 
+    /** The brokers whose ramp follows their return, and no strain. */
+    private final Set<Integer> returned = new HashSet<>();
+
+    private final Map<Integer, Step> steps = new HashMap<>();
+
     private long clusterRampNs;
     /** When a round last ran without anybody pausing. */
     private long unpausedNs;
 
-    /** Both functions take the current time; see {@link io.muster.controller.liveness.FailureDetector#overloadNs}. */
-    BalancePace(LongFunction<Map<Integer, Long>> strainNs, LongFunction<OptionalLong> overloadNs, long nowNs) {
+    /** The first two functions take the current time; see {@link io.muster.controller.liveness.FailureDetector#overloadNs}. */
+    BalancePace(LongFunction<Map<Integer, Long>> strainNs, LongFunction<OptionalLong> overloadNs, IntUnaryOperator settledLeaders, long nowNs) {
+        this.settledLeaders = settledLeaders;
         this.strainNs = strainNs;
         this.overloadNs = overloadNs;
         this.clusterRampNs = nowNs - RAMP_NS;
@@ -50,7 +68,10 @@ final class BalancePace {
 
     /** The broker showed strain at that time. */
     void strained(int broker, long atNs) {
-        rampNs.merge(broker, atNs + PAUSE_NS, Math::max);
+        if (rampNs.merge(broker, atNs + PAUSE_NS, Math::max) == atNs + PAUSE_NS) {
+            returned.remove(broker);
+            steps.remove(broker);
+        }
     }
 
     void follow(ImageDelta delta, long nowNs) {
@@ -58,15 +79,44 @@ final class BalancePace {
             Broker before = change.before();
             Broker after = change.after();
             if (after != null && after.isUnfenced() && (before == null || !before.isUnfenced())) {
-                rampNs.merge(after.id(), nowNs, Math::max);
+                steps.remove(after.id());
+                if (rampNs.merge(after.id(), nowNs, Math::max) == nowNs) {
+                    returned.add(after.id());
+                }
             }
         }
+    }
+
+    /** Times the starts of the round that begins now. Leaderships from earlier rounds do not count. */
+    void timeSteps(MetadataImage image, long nowNs) {
+        for (int broker : returned) {
+            Long beginsNs = rampNs.get(broker);
+            if (beginsNs != null) {
+                int leaders = image.work(broker).leaders() + limit(nowNs - beginsNs, false) / 2;
+                steps.putIfAbsent(broker, new Step(nowNs, leaders));
+            }
+        }
+    }
+
+    /** Doubles the limit of each broker that has made its step quickly. Returns true if there is one. */
+    boolean endQuickSteps(long nowNs) {
+        steps.values().removeIf(step -> nowNs - step.beganNs() >= QUICK_STEP_NS);
+        List<Integer> quick = steps.entrySet().stream()
+                .filter(step -> settledLeaders.applyAsInt(step.getKey()) >= step.getValue().leaders())
+                .map(Map.Entry::getKey)
+                .toList();
+        for (int broker : quick) {
+            steps.remove(broker);
+            rampNs.computeIfPresent(broker, (id, beginsNs) -> beginsNs - SECOND_NS);
+        }
+        return !quick.isEmpty();
     }
 
     /** The limits for a round that begins now. */
     Throttle nextRound(long nowNs) {
         strainNs.apply(nowNs).forEach(this::strained);
         rampNs.values().removeIf(beginsNs -> nowNs - beginsNs >= RAMP_NS);
+        returned.retainAll(rampNs.keySet());
         overloadNs.apply(nowNs).ifPresent(atNs -> {
             if (nowNs - clusterRampNs >= RAMP_NS) {
                 LOG.info("Balance is backing off, because the cluster is overloaded");

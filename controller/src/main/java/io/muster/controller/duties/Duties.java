@@ -61,7 +61,7 @@ public final class Duties {
                 () -> new RaiseLevel(settings.get().sessionTimeoutMs(), failures.leaseTerms()),
                 raiseCheck);
         this.fencing = new FencingDuty(commands, failures, settings, events);
-        this.pace = new BalancePace(failures::strainNs, failures::overloadNs, nowNs);
+        this.pace = new BalancePace(failures::strainNs, failures::overloadNs, observed::settledLeaders, nowNs);
         this.releases = new ReleaseDeadlines(
                 commands,
                 failures,

@@ -14,8 +14,6 @@ import io.muster.metadata.image.broker.Broker;
 final class HandOverDuty {
     private static final SafeLogger LOG = SafeLogger.of(HandOverDuty.class);
     private static final long REVIEW_NS = 500_000_000L;
-    /** Heartbeats do not wake the decision loop, so it polls while a hand-over waits for their reports. */
-    private static final long POLL_NS = 20_000_000L;
 
     private final DutyCommands commands;
     private final OwnerRequests requests;
@@ -83,12 +81,9 @@ final class HandOverDuty {
     }
 
     long nextNs(long nowNs) {
-        if (requests.hasUnsent()) {
+        if (requests.hasUnsent() || requests.mayContinue()) {
             return nowNs;
         }
-        if (requests.awaitsRoom()) {
-            return nowNs + POLL_NS;
-        }
-        return requests.isEmpty() ? Long.MAX_VALUE : reviewNs;
+        return requests.isEmpty() && !requests.awaitsRoom() ? Long.MAX_VALUE : reviewNs;
     }
 }

@@ -60,4 +60,8 @@ record BrokerConditions(PersistentTreeMap<Long, ReplicaConditions> byResource, i
         }
         return slots;
     }
+
+    boolean hasFailing() {
+        return byResource.values().stream().anyMatch(ReplicaConditions::hasFailing);
+    }
 }

@@ -26,6 +26,7 @@ public final class ObservedStatus {
     private final BiFunction<Integer, Long, BrokerLiveness> liveness;
 
     private final LongSupplier leaseNs;
+    private final Runnable wakeLoop;
     private final DepartedBrokers departed;
     private final long startNs;
     /** Null while this voter is a follower. */
@@ -49,6 +50,7 @@ public final class ObservedStatus {
     private ObservedStatus(
             BiFunction<Integer, Long, BrokerLiveness> liveness,
             LongSupplier leaseNs,
+            Runnable wakeLoop,
             DepartedBrokers departed,
             @Nullable RecentGrants grants,
             long termOffset,
@@ -57,6 +59,7 @@ public final class ObservedStatus {
         this.departed = departed;
         this.liveness = liveness;
         this.leaseNs = leaseNs;
+        this.wakeLoop = wakeLoop;
         this.grants = grants;
         this.startNs = nowNs;
         this.sampledNs = nowNs;
@@ -64,18 +67,19 @@ public final class ObservedStatus {
 
     /** For a follower, which hears no broker and finds none silent. */
     public static ObservedStatus none(BiFunction<Integer, Long, BrokerLiveness> liveness, DepartedBrokers departed) {
-        return new ObservedStatus(liveness, () -> 0, departed, null, 0, 0);
+        return new ObservedStatus(liveness, () -> 0, () -> {}, departed, null, 0, 0);
     }
 
     /** For a term that begins with {@code image}. */
     public static ObservedStatus begin(
             BiFunction<Integer, Long, BrokerLiveness> liveness,
             LongSupplier leaseNs,
+            Runnable wakeLoop,
             DepartedBrokers departed,
             MetadataImage image,
             long nowNs) {
         return new ObservedStatus(
-                liveness, leaseNs, departed, new RecentGrants(image.nextOffset()), image.nextOffset(), nowNs);
+                liveness, leaseNs, wakeLoop, departed, new RecentGrants(image.nextOffset()), image.nextOffset(), nowNs);
     }
 
     /** A heartbeat of the broker's current session has arrived. */
@@ -83,12 +87,19 @@ public final class ObservedStatus {
         BrokerReport before = reports.put(broker, report);
         if (before == null || !before.pace().equals(report.pace())) {
             ownerRequests.roomChanged();
+            wakeLoop.run();
         }
         if (before != null && before.brokerEpoch() != report.brokerEpoch()) {
             rollouts.replaced(broker, before);
         }
         recentFailures.reportNeverServed(broker, report.retries());
         report.leaseLostNs().ifPresent(lostNs -> outagesNs.putIfAbsent(broker, Math.max(0, startNs - lostNs)));
+    }
+
+    /** The broker's leaderships that are no longer starting, as it has last reported them; 0 while any of its replicas fails. */
+    public int settledLeaders(int broker) {
+        BrokerReport report = reports.get(broker);
+        return report == null || report.conditions().hasFailing() ? 0 : report.pace().getSettledLeaders();
     }
 
     public FailureTracker recentFailures() {

@@ -258,6 +258,11 @@ public final class OwnerRequests {
         return !awaitingRoom.isEmpty();
     }
 
+    /** True if hand-overs wait for room, and there may be some now. */
+    public synchronized boolean mayContinue() {
+        return hasNewRoom && awaitsRoom();
+    }
+
     /** Removes and returns the owners whose hand-overs wait for room, if there may be some now or {@code always}. */
     public synchronized List<Integer> takeAwaitingRoom(boolean always) {
         if (awaitingRoom.isEmpty() || !(hasNewRoom || always)) {

@@ -98,6 +98,10 @@ final class ReplicaConditions {
         });
     }
 
+    boolean hasFailing() {
+        return byState.containsKey(State.FAILING);
+    }
+
     int size() {
         return byState.values().stream().mapToInt(RoaringBitmap::getCardinality).sum();
     }

@@ -28,7 +28,7 @@ class BalanceDutyTest {
             new DutyCommands(queue),
             () -> settings,
             () -> RecentFailures.NONE,
-            new BalancePace(nowNs -> Map.of(), nowNs -> OptionalLong.empty(), 0),
+            new BalancePace(nowNs -> Map.of(), nowNs -> OptionalLong.empty(), broker -> 0, 0),
             0);
 
     private int roundsWithin(MetadataImage image, long ms) {

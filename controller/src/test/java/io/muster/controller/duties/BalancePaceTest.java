@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class BalancePaceTest {
     private static final long SECOND = 1_000_000_000;
     private OptionalLong overloadNs = OptionalLong.empty();
-    private final BalancePace pace = new BalancePace(nowNs -> Map.of(), nowNs -> overloadNs, 0);
+    private final BalancePace pace = new BalancePace(nowNs -> Map.of(), nowNs -> overloadNs, broker -> 0, 0);
 
     private Throttle at(long second) {
         return pace.nextRound(second * SECOND);

@@ -126,6 +126,7 @@ final class HealingCluster {
                 (id, nowNs) ->
                         new BrokerLiveness(0, 2_000, true, true, AddressState.ADDRESS_STATE_UNSPECIFIED, false, ""),
                 () -> 2_000_000_000L,
+                () -> {},
                 new DepartedBrokers((image, broker) -> false),
                 decider.image(),
                 nowNs());
