@@ -18,6 +18,8 @@ final class BalanceDuty {
 
     private static final long SHORTEST_PAUSE_NS = 20_000_000;
     private static final long PAUSE_NS_PER_PARTITION = 200;
+    /** Between awaited rounds. Each reads every resource, so a series of orders shares a few. */
+    private static final long AWAITED_PAUSE_NS_PER_RESOURCE = 20_000;
     /** The clock is looked at so often, however rarely balance is wanted. */
     private static final long TICK_NS = 10_000_000_000L;
 
@@ -97,7 +99,7 @@ final class BalanceDuty {
         if (pace.endQuickSteps(nowNs)) {
             hasMore();
         }
-        boolean isDue = isAwaited || nowNs - lastNs >= now.balanceIntervalNs() || nowNs >= continuesNs(committed, now);
+        boolean isDue = nowNs >= awaitedNs(committed) || nowNs - lastNs >= now.balanceIntervalNs() || nowNs >= continuesNs(committed, now);
         if (!isDue && isResumed && !underWay && nowNs - lastRoundNs >= handOverPauseNs(committed)) {
             continueHandOvers(now.balance(), committed, nowNs);
         }
@@ -130,6 +132,10 @@ final class BalanceDuty {
         return hasMore && !underWay && moves.leavesRoom(committed, now.limits())
                 ? lastNs + shortestPauseNs(committed)
                 : Long.MAX_VALUE;
+    }
+
+    private long awaitedNs(MetadataImage committed) {
+        return isAwaited ? lastNs + committed.resourceCount() * AWAITED_PAUSE_NS_PER_RESOURCE : Long.MAX_VALUE;
     }
 
     /** Between two rounds of a duty that reads many partitions. */
@@ -208,6 +214,6 @@ final class BalanceDuty {
         if (underWay || !(isAwaited || isResumed)) {
             return nextNs;
         }
-        return isAwaited ? lastNs : Math.min(nextNs, lastRoundNs + handOverPauseNs(committed));
+        return isAwaited ? Math.min(nextNs, awaitedNs(committed)) : Math.min(nextNs, lastRoundNs + handOverPauseNs(committed));
     }
 }

@@ -4,6 +4,7 @@ import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.resource.Resource;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -16,12 +17,11 @@ public final class Dormancy {
 
     /** By the name of their resource. */
     public static List<PartitionState> partitions(MetadataImage image) {
-        if (image.sets().leaderlessCount() == 0) {
-            return List.of();
-        }
-        return image.resourceIndex().optional().stream()
-                .map(resource -> image.partitionAt(resource.slotOf(0)))
+        return image.sets()
+                .maybeDormant()
+                .mapToObj(image::partitionAt)
                 .filter(state -> isDormant(image, state))
+                .sorted(Comparator.comparing(state -> state.resource().name()))
                 .toList();
     }
 

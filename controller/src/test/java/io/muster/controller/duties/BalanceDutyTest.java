@@ -6,10 +6,12 @@ import io.muster.config.ControllerKeys;
 import io.muster.config.Settings;
 import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.balance.Balance;
+import io.muster.controller.decide.resource.AlterResource;
 import io.muster.controller.decide.resource.CreateResource;
 import io.muster.controller.placement.RecentFailures;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.rpc.v1.AlterResourceRequest;
 import io.muster.rpc.v1.CreateResourceRequest;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -90,6 +92,24 @@ class BalanceDutyTest {
         queue.changes = 4;
 
         assertThat(roundsWithin(image(), 2000)).isGreaterThan(30);
+    }
+
+    @Test
+    void aSeriesOfOrdersSharesRoundsAmongManyResources() {
+        Decider cluster = Decider.cluster(3);
+        IntStream.range(0, 1000).forEach(number -> cluster.create("tenant-" + number, 1, 1));
+        cluster.onApplied(duty::follow);
+        queue.changes = 1;
+
+        for (int now = 1; now <= 200; now++) {
+            cluster.run(AlterResource.of(AlterResourceRequest.newBuilder()
+                    .setName("tenant-" + now)
+                    .setPaused(true)
+                    .build()));
+            duty.run(cluster.image(), now * MS, now);
+        }
+
+        assertThat(queue.rounds).isEqualTo(10);
     }
 
     @Test

@@ -537,10 +537,6 @@ public final class MetadataImage {
 
     /** Partitions without a leader because an operator has paused their resource. */
     public int pausedLeaderlessCount() {
-        int paused = 0;
-        for (Resource resource : resourceIndex().paused()) {
-            paused += sets().leaderlessIn(resource);
-        }
-        return paused;
+        return sets.pausedLeaderless;
     }
 }

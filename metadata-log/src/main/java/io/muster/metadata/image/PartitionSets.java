@@ -5,6 +5,7 @@ import io.muster.metadata.image.resource.Resource;
 import io.muster.metadata.image.resource.SlotRuns;
 import java.util.List;
 import java.util.PrimitiveIterator;
+import java.util.stream.IntStream;
 import org.organicdesign.fp.collections.PersistentTreeMap;
 import org.roaringbitmap.RoaringBitmap;
 
@@ -21,6 +22,8 @@ public final class PartitionSets {
             new RoaringBitmap(),
             new RoaringBitmap(),
             new RoaringBitmap(),
+            new RoaringBitmap(),
+            0,
             PersistentTreeMap.empty(),
             PartitionLoads.EMPTY);
 
@@ -31,6 +34,8 @@ public final class PartitionSets {
     final RoaringBitmap wrongSize;
     final RoaringBitmap underReplicated;
     final RoaringBitmap belowMinReady;
+    final RoaringBitmap maybeDormant;
+    final int pausedLeaderless;
     final PersistentTreeMap<Integer, PinRecord> pins;
     private final PartitionLoads loads;
 
@@ -42,6 +47,8 @@ public final class PartitionSets {
             RoaringBitmap wrongSize,
             RoaringBitmap underReplicated,
             RoaringBitmap belowMinReady,
+            RoaringBitmap maybeDormant,
+            int pausedLeaderless,
             PersistentTreeMap<Integer, PinRecord> pins,
             PartitionLoads loads) {
         this.pins = pins;
@@ -53,11 +60,18 @@ public final class PartitionSets {
         this.wrongSize = wrongSize;
         this.underReplicated = underReplicated;
         this.belowMinReady = belowMinReady;
+        this.maybeDormant = maybeDormant;
+        this.pausedLeaderless = pausedLeaderless;
     }
 
     /** Partitions without a leader, those in a hand-over included. */
     public PrimitiveIterator.OfInt leaderless() {
         return new BrokerWork.SlotIterator(leaderless.getIntIterator());
+    }
+
+    /** The first partitions of resources with the optional property that are not paused, and that nobody leads or releases. */
+    public IntStream maybeDormant() {
+        return maybeDormant.stream();
     }
 
     /** Partitions in a hand-over or a replica move. */

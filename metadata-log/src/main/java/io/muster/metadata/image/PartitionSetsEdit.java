@@ -18,6 +18,8 @@ final class PartitionSetsEdit {
     private static final int WRONG_SIZE = 16;
     private static final int UNDER_REPLICATED = 32;
     private static final int BELOW_MIN_READY = 64;
+    private static final int PAUSED_LEADERLESS = 128;
+    private static final int MAYBE_DORMANT = 256;
 
     private final PartitionSets before;
     private @Nullable RoaringBitmap leaderless;
@@ -27,6 +29,8 @@ final class PartitionSetsEdit {
     private @Nullable RoaringBitmap wrongSize;
     private @Nullable RoaringBitmap underReplicated;
     private @Nullable RoaringBitmap belowMinReady;
+    private @Nullable RoaringBitmap maybeDormant;
+    private int pausedLeaderless;
     private PersistentTreeMap<Integer, PinRecord> pins;
     private PartitionLoads loads;
     /** Slots that this batch freed. */
@@ -34,6 +38,7 @@ final class PartitionSetsEdit {
 
     PartitionSetsEdit(PartitionSets before) {
         this.before = before;
+        this.pausedLeaderless = before.pausedLeaderless;
         this.pins = before.pins;
         this.loads = before.loads();
     }
@@ -72,6 +77,12 @@ final class PartitionSetsEdit {
         if ((changed & BELOW_MIN_READY) != 0) {
             belowMinReady = flip(belowMinReady, before.belowMinReady, slot, now & BELOW_MIN_READY);
         }
+        if ((changed & MAYBE_DORMANT) != 0) {
+            maybeDormant = flip(maybeDormant, before.maybeDormant, slot, now & MAYBE_DORMANT);
+        }
+        if ((changed & PAUSED_LEADERLESS) != 0) {
+            pausedLeaderless += (now & PAUSED_LEADERLESS) != 0 ? 1 : -1;
+        }
     }
 
     void pin(PinRecord record) {
@@ -88,13 +99,22 @@ final class PartitionSetsEdit {
         }
         boolean led = state.leader() != PartitionState.NONE;
         int wanted = state.resource().replicationFactor();
-        return (led ? 0 : LEADERLESS)
+        return (led ? 0 : LEADERLESS | whyLeaderless(state))
                 | (state.isHandingOver() || state.isMoving() ? UNSETTLED : 0)
                 | (led && state.leader() != state.replica(0) ? NOT_PREFERRED : 0)
                 | (state.isFullyReady() && state.replicaCount() >= wanted ? 0 : NOT_READY)
                 | (state.finalReplicaCount() == wanted ? 0 : WRONG_SIZE)
                 | (state.isUnderReplicated() ? UNDER_REPLICATED : 0)
                 | (state.isBelowMinReady() ? BELOW_MIN_READY : 0);
+    }
+
+    private static int whyLeaderless(PartitionState state) {
+        if (state.resource().isPaused()) {
+            return PAUSED_LEADERLESS;
+        }
+        return state.partition() == 0 && !state.isHandingOver() && state.resource().hasOptionalProperty()
+                ? MAYBE_DORMANT
+                : 0;
     }
 
     private static RoaringBitmap flip(@Nullable RoaringBitmap copy, RoaringBitmap original, int slot, int member) {
@@ -116,6 +136,8 @@ final class PartitionSetsEdit {
                 wrongSize == null ? before.wrongSize : wrongSize,
                 underReplicated == null ? before.underReplicated : underReplicated,
                 belowMinReady == null ? before.belowMinReady : belowMinReady,
+                maybeDormant == null ? before.maybeDormant : maybeDormant,
+                pausedLeaderless,
                 pins,
                 freed.isEmpty() ? loads : loads.without(freed));
     }

@@ -340,6 +340,8 @@ class RandomImageTest {
         assertThat(index.paused()).isEqualTo(paused);
         assertThat(index.pausedPartitions())
                 .isEqualTo(paused.stream().mapToInt(Resource::partitions).sum());
+        assertThat(image.pausedLeaderlessCount())
+                .isEqualTo(paused.stream().mapToInt(image.sets()::leaderlessIn).sum());
         assertThat(index.largest(3))
                 .isEqualTo(all.stream()
                         .sorted(Comparator.comparingInt(Resource::partitions).reversed())

@@ -88,6 +88,23 @@ class DormancyTest {
         assertThat(Dormancy.partitions(decider.image())).isEmpty();
     }
 
+    /** Each applied batch counts the dormant partitions, so that must not read every job. */
+    @Test
+    void theImageListsAJobOnlyWhileItCouldBeDormant() {
+        decider.create("orders", 4, 1);
+        assertThat(decider.image().sets().maybeDormant()).isEmpty();
+
+        kill(1);
+        decider.settle();
+        assertThat(decider.reloaded().sets().maybeDormant()).containsExactly(job().slot());
+
+        decider.run(AlterResource.of(
+                AlterResourceRequest.newBuilder().setName("job").setPaused(true).build()));
+        assertThat(decider.image().sets().maybeDormant()).isEmpty();
+        assertThat(decider.image().pausedLeaderlessCount()).isEqualTo(1);
+        assertThat(decider.reloaded().pausedLeaderlessCount()).isEqualTo(1);
+    }
+
     @Test
     void itsLastBrokerMayStopUnlessTheResourceIsRequired() {
         assertThat(objections(1)).isEmpty();

@@ -89,7 +89,9 @@ public record Broker(
 
     /** True if it has all of {@code wanted}, with the same values. An entry counts as the code tag of its election. */
     public boolean carries(Map<String, String> wanted) {
-        return tags().entrySet().containsAll(CodeTags.without(entries.keySet(), wanted).entrySet());
+        Map<String, String> carried = tags(); // has a tag for each job, and its entry set is searched linearly
+        return CodeTags.without(entries.keySet(), wanted).entrySet().stream()
+                .allMatch(tag -> tag.getValue().equals(carried.get(tag.getKey())));
     }
 
     /** True if it has entered the election of this resource. */

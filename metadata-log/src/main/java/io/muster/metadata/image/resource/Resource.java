@@ -37,9 +37,12 @@ public record Resource(
 
     /** True for a stateless singleton that need not be served while no running broker can run it. */
     public boolean isOptional() {
-        return partitions == 1
-                && !isDurable()
-                && "true".equals(policy.properties().get(OPTIONAL_PROPERTY));
+        return partitions == 1 && !isDurable() && hasOptionalProperty();
+    }
+
+    /** The part of {@link #isOptional} that a resize does not change. */
+    public boolean hasOptionalProperty() {
+        return "true".equals(policy.properties().get(OPTIONAL_PROPERTY));
     }
 
     /** Wanted replicas of each partition. */
