@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.organicdesign.fp.collections.PersistentTreeMap;
 
@@ -161,14 +162,22 @@ final class BrokerTableEditor {
     }
 
     void candidacy(CandidacyRecord record) {
-        put(current(record.getBrokerId(), record.getBrokerEpoch()).withEntry(record.getName(), record.getEntryId()));
+        putEntry(current(record.getBrokerId(), record.getBrokerEpoch()), record.getName(), record.getEntryId());
+    }
+
+    /** Unlike {@link #put}, it does not measure the broker's other entries again. */
+    private void putEntry(Broker broker, String name, long entryId) {
+        Broker next = broker.withEntry(name, entryId);
+        remember(broker.id());
+        bytes += (next.entries().size() - broker.entries().size()) * MetadataSize.ofNames(Set.of(name));
+        brokers = brokers.assoc(broker.id(), next);
     }
 
     /** Ends the entries for a resource that is removed, so that none applies to a later one of that name. */
     void endEntries(Resource resource) {
         for (Broker broker : List.copyOf(brokers.values())) {
             if (broker.isCandidate(resource)) {
-                put(broker.withEntry(resource.name(), 0));
+                putEntry(broker, resource.name(), 0);
             }
         }
     }

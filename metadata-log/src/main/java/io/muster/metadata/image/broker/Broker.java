@@ -10,6 +10,7 @@ import io.muster.log.v1.Duty;
 import io.muster.log.v1.Inventory;
 import io.muster.net.HostPort;
 import java.util.Map;
+import org.organicdesign.fp.collections.PersistentTreeMap;
 
 /**
  * A registered broker.
@@ -70,7 +71,7 @@ public record Broker(
         Inventory inventory) {
     public Broker {
         configuredTags = Map.copyOf(configuredTags);
-        entries = Map.copyOf(entries);
+        entries = shared(entries);
         endpoints = Map.copyOf(endpoints);
     }
 
@@ -106,8 +107,14 @@ public record Broker(
 
     /** @param entryId 0 to leave the election */
     public Broker withEntry(String name, long entryId) {
-        BrokerRecord.Builder record = toRecord().toBuilder();
-        return restored((entryId == 0 ? record.removeEntries(name) : record.putEntries(name, entryId)).build());
+        PersistentTreeMap<String, Long> old = shared(entries);
+        Map<String, Long> next = entryId == 0 ? old.without(name) : old.assoc(name, entryId);
+        return with(next, state, stateSinceMs, reason, duty, orders, losses, absence);
+    }
+
+    /** Each entry is a record of its own, so it must not copy the others. */
+    private static PersistentTreeMap<String, Long> shared(Map<String, Long> entries) {
+        return entries instanceof PersistentTreeMap<String, Long> tree ? tree : PersistentTreeMap.of(entries.entrySet());
     }
 
     /** Its relative capacity in hundredths of a share. */
@@ -254,14 +261,15 @@ public record Broker(
 
     public Broker withState(BrokerStateRecord change, long nowMs, long clockMs, Duty newDuty, Losses newLosses) {
         Absence newAbsence = absence.changed(state, change, clockMs);
-        return with(change.getState(), nowMs, change.getReason(), newDuty, orders, newLosses, newAbsence);
+        return with(entries, change.getState(), nowMs, change.getReason(), newDuty, orders, newLosses, newAbsence);
     }
 
     public Broker withOrders(BrokerOrders newOrders) {
-        return with(state, stateSinceMs, reason, duty, newOrders, losses, absence);
+        return with(entries, state, stateSinceMs, reason, duty, newOrders, losses, absence);
     }
 
     private Broker with(
+            Map<String, Long> newEntries,
             BrokerState newState,
             long newSinceMs,
             String newReason,
@@ -284,7 +292,7 @@ public record Broker(
                 replicaLimit,
                 version,
                 workload,
-                entries,
+                newEntries,
                 minFormatLevel,
                 maxFormatLevel,
                 endpoints,
