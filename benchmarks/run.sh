@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Measures Muster and prints the tables of docs/benchmarks.md.
 #
-#   benchmarks/run.sh [PART...]     default: all parts but kafka, processes and peers
+#   benchmarks/run.sh [PART...]     default: all parts but kafka, shutdown, processes and peers
 #
 # Timed parts, which need an otherwise idle machine:
 #   failover     the faults of `muster demo`; needs root
@@ -10,10 +10,12 @@
 #   faults       delay, loss, stalled disks, frozen voters and a lost zone; needs root, ip and gcc
 #   brokers      BROKERS (300) brokers and PARTITIONS (30000) partitions
 #   large        large resources on three nodes
+#   breadth      planned events and reads, at SIZES (300 100 25 3000: resources, jobs, elections, partitions) and ten times as many
 #   idle         processor time, threads and memory of nodes without work, after 15 minutes
 #   start        the start of a node and of a command
 #   check        the check of an ownership
 #   kafka        examples/kafka-broker beside Kafka, which is downloaded: a table and the README's chart
+#   shutdown     the controlled shutdown of a Kafka node that leads PARTITIONS (10000)
 #   processes    Muster's column of that table alone
 #   peers        one application on Muster, on Helix with ZooKeeper and on Pekko, which are downloaded
 # Parts whose results do not depend on the machine's load:
@@ -28,7 +30,7 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 
 parts=("$@")
-((${#parts[@]})) || parts=(failover embedded checkpoints faults brokers large idle start check heap jars placement)
+((${#parts[@]})) || parts=(failover embedded checkpoints faults brokers large breadth idle start check heap jars placement)
 for part in "${parts[@]}"; do
     if ! grep -q "^#   $part  " benchmarks/run.sh; then
         printf 'run.sh: no part is called %s; see the head of this file.\n' "$part" >&2
@@ -53,9 +55,13 @@ observe() { # observe MAIN ARGS...
     "$java" "${observer[@]}" -cp "$class_path" "io.muster.bench.$1" "${@:2}"
 }
 
-compare() { # compare [KAFKA-CLASS-PATH CHART]
+with_kafka_clients() { # with_kafka_clients MAIN ARGS...
     "$java" "${observer[@]}" -Dfile.encoding=UTF-8 -cp "benchmarks/target/classes:$(<benchmarks/target/classpath.txt)" \
-        io.muster.bench.kafka.KafkaComparison examples "$dist" "$runs" "$@"
+        "io.muster.bench.kafka.$1" "${@:2}"
+}
+
+compare() { # compare [KAFKA-CLASS-PATH CHART]
+    with_kafka_clients KafkaComparison examples "$dist" "$runs" "$@"
 }
 
 peers() {
@@ -89,10 +95,19 @@ for part in "${parts[@]}"; do
         faults) faults ;;
         brokers) observe cluster.ManyBrokers "$dist" "${BROKERS:-300}" "${PARTITIONS:-30000}" ;;
         large | idle | start | jars) "benchmarks/$part.sh" ;;
+        breadth)
+            read -ra sizes <<<"${SIZES:-300 100 25 3000}"
+            "$java" -Xmx2g -XX:+UseG1GC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m \
+                -cp "$class_path" io.muster.bench.breadth.Breadth "${sizes[@]}"
+            ;;
         check) bench OwnershipCheck 2000000 ;;
         kafka)
             mvn -B -q -Pkafka -pl benchmarks/kafka package
             compare "$(<benchmarks/kafka/target/classpath.txt)" benchmarks/target/kafka.svg
+            ;;
+        shutdown)
+            mvn -B -q -Pkafka -pl benchmarks/kafka package
+            with_kafka_clients ControlledShutdown "$(<benchmarks/kafka/target/classpath.txt)" "${PARTITIONS:-10000}"
             ;;
         processes) compare ;;
         peers) peers ;;

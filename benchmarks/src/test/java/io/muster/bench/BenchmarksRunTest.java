@@ -2,6 +2,7 @@ package io.muster.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.bench.breadth.Breadth;
 import io.muster.bench.cluster.ManyBrokers;
 import io.muster.bench.peers.PeerComparison;
 import io.muster.bench.placement.LoadFigures;
@@ -48,6 +49,16 @@ class BenchmarksRunTest {
                 .contains("| kill -9 of the controller: partitions released | 0 |");
     }
 
+    /** The page has only a summary of its rows. */
+    @Test
+    void breadth() throws Throwable {
+        assertThat(rows(() -> Breadth.print(List.of(1, 1, 1, 1))))
+                .anyMatch(row -> row.startsWith("| restart, until even | 1 / 10 jobs |"))
+                .anyMatch(row -> row.startsWith("| `muster jobs list` |"))
+                .anyMatch(row -> row.startsWith("| `GET /status/api/ListPartitions` |"))
+                .anyMatch(row -> row.startsWith("| `MusterAdmin.listJobs(ListJobsRequest)` |"));
+    }
+
     @Test
     void mustersColumnOfTheComparisonWithPeers() throws Throwable {
         String distribution = Objects.requireNonNull(System.getProperty("muster.dist"));
@@ -57,6 +68,15 @@ class BenchmarksRunTest {
 
     /** The rows that the benchmark prints below its header; each must have its title in the page. */
     private static List<String> publishedRows(Executable benchmark) throws Throwable {
+        List<String> rows = rows(benchmark);
+        String page = Files.readString(Path.of("../docs/benchmarks.md"));
+        assertThat(rows)
+                .isNotEmpty()
+                .allMatch(row -> page.contains(row.substring(0, row.indexOf('|', 1) + 1)), "has its title in the page");
+        return rows;
+    }
+
+    private static List<String> rows(Executable benchmark) throws Throwable {
         PrintStream original = System.out;
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
         System.setOut(new PrintStream(printed, true, StandardCharsets.UTF_8));
@@ -65,15 +85,10 @@ class BenchmarksRunTest {
         } finally {
             System.setOut(original);
         }
-        List<String> rows = printed.toString(StandardCharsets.UTF_8)
+        return printed.toString(StandardCharsets.UTF_8)
                 .lines()
                 .filter(line -> line.startsWith("| "))
                 .skip(1)
                 .toList();
-        String page = Files.readString(Path.of("../docs/benchmarks.md"));
-        assertThat(rows)
-                .isNotEmpty()
-                .allMatch(row -> page.contains(row.substring(0, row.indexOf('|', 1) + 1)), "has its title in the page");
-        return rows;
     }
 }

@@ -112,11 +112,16 @@ abstract class ComparedCluster implements AutoCloseable {
         running.remove(node);
     }
 
+    /** Sends SIGTERM. */
+    final void beginStop(int node) {
+        process(node).terminate();
+        running.remove(node);
+    }
+
     /** Sends SIGTERM, and waits for the exit. */
     final void stop(int node) {
-        process(node).terminate();
+        beginStop(node);
         launcher.await("the exit of node " + node, () -> !process(node).isAlive());
-        running.remove(node);
     }
 
     /** Sends SIGSTOP. The node counts as down until it is resumed. */

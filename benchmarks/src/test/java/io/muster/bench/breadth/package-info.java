@@ -1,0 +1,4 @@
+@NullMarked
+package io.muster.bench.breadth;
+
+import org.jspecify.annotations.NullMarked;
