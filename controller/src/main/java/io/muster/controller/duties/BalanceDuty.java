@@ -18,6 +18,8 @@ final class BalanceDuty {
 
     private static final long SHORTEST_PAUSE_NS = 20_000_000;
     private static final long PAUSE_NS_PER_PARTITION = 200;
+    /** Between awaited rounds. Each reads every resource, so a series of orders shares a few. */
+    private static final long AWAITED_PAUSE_NS_PER_RESOURCE = 20_000;
     /** The clock is looked at so often, however rarely balance is wanted. */
     private static final long TICK_NS = 10_000_000_000L;
 
@@ -72,7 +74,7 @@ final class BalanceDuty {
         isResumed = true;
     }
 
-    /** The last round ran out of budget, which hand-overs have freed since. */
+    /** The last round ran out of budget or reached a limit, and there is room now. */
     void hasMore() {
         hasMore = true;
         isResumed = true;
@@ -94,9 +96,12 @@ final class BalanceDuty {
 
     void run(MetadataImage committed, long nowNs, long clockMs) {
         DutySettings now = settings.get();
-        boolean isDue = isAwaited || nowNs - lastNs >= now.balanceIntervalNs() || nowNs >= continuesNs(committed, now);
+        if (pace.endQuickSteps(nowNs)) {
+            hasMore();
+        }
+        boolean isDue = nowNs >= awaitedNs(committed) || nowNs - lastNs >= now.balanceIntervalNs() || nowNs >= continuesNs(committed, now);
         if (!isDue && isResumed && !underWay && nowNs - lastRoundNs >= handOverPauseNs(committed)) {
-            continueHandOvers(now.balance(), nowNs);
+            continueHandOvers(now.balance(), committed, nowNs);
         }
         if (!isDue && nowNs - lastTickNs < TICK_NS) {
             return;
@@ -129,6 +134,10 @@ final class BalanceDuty {
                 : Long.MAX_VALUE;
     }
 
+    private long awaitedNs(MetadataImage committed) {
+        return isAwaited ? lastNs + committed.resourceCount() * AWAITED_PAUSE_NS_PER_RESOURCE : Long.MAX_VALUE;
+    }
+
     /** Between two rounds of a duty that reads many partitions. */
     static long shortestPauseNs(MetadataImage committed) {
         return SHORTEST_PAUSE_NS + committed.partitionCount() * PAUSE_NS_PER_PARTITION;
@@ -154,7 +163,7 @@ final class BalanceDuty {
                 && (balancedWithThrottle.equals(Throttle.NONE) || balancedWithThrottle.equals(command.throttle()))) {
             return;
         }
-        begin(nowNs);
+        begin(committed, nowNs);
         hasMore = false;
         long loadsBefore = loads;
         moves.roundBegins(committed, recent);
@@ -180,14 +189,15 @@ final class BalanceDuty {
                 });
     }
 
-    private void begin(long nowNs) {
+    private void begin(MetadataImage committed, long nowNs) {
+        pace.timeSteps(committed, nowNs);
         underWay = true;
         isResumed = false;
         lastRoundNs = nowNs;
     }
 
-    private void continueHandOvers(Balance unthrottled, long nowNs) {
-        begin(nowNs);
+    private void continueHandOvers(Balance unthrottled, MetadataImage committed, long nowNs) {
+        begin(committed, nowNs);
         commands.normal(
                 unthrottled.throttled(pace.nextRound(nowNs).onlyHandOvers()),
                 nowNs,
@@ -204,6 +214,6 @@ final class BalanceDuty {
         if (underWay || !(isAwaited || isResumed)) {
             return nextNs;
         }
-        return isAwaited ? lastNs : Math.min(nextNs, lastRoundNs + handOverPauseNs(committed));
+        return isAwaited ? Math.min(nextNs, awaitedNs(committed)) : Math.min(nextNs, lastRoundNs + handOverPauseNs(committed));
     }
 }
