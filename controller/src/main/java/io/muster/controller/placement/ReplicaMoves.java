@@ -1,5 +1,7 @@
 package io.muster.controller.placement;
 
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.function.IntConsumer;
@@ -27,10 +29,15 @@ final class ReplicaMoves {
     private final MoveSink sink;
     private final @Nullable ClusterLoads loads;
     private int @Nullable [][] byBroker;
+    /** By source and destination. */
+    private final Map<Long, Searches> searches = new HashMap<>();
+
     private long looks;
     private boolean hasMoved;
     /** A postponed partition has a replica that its broker could give. */
     private boolean hasPostponed;
+
+    private record Searches(CircularSearch standbys, CircularSearch all) {}
 
     /** Takes each move that was chosen. */
     interface MoveSink {
@@ -274,28 +281,27 @@ final class ReplicaMoves {
         if (!mayGet(to)) {
             return -1;
         }
-        int[] list = partitionsOf(from);
-        int start = list.length == 0
-                ? 0
-                : StableHash.below(list.length, StableHash.mix(table.resource().id(), from * 65_537L + to));
-        int leading = -1;
-        for (int i = 0; i < list.length; i++) {
-            int p = list[(start + i) % list.length];
-            if (p == except || table.isFrozen(p) || !table.holds(p, from)) {
-                continue;
-            }
-            boolean leads = table.first(p) == from;
-            if ((!leads || leading < 0)
-                    && table.spreads(p, from, to, fairShares.perRack())
-                    && table.staysApart(p, from, to)
-                    && !(crowds(p, from, to) && !fairShares.isCounted(from))) {
-                if (!leads) {
-                    return p;
-                }
-                leading = p;
-            }
-        }
-        return leading;
+        Searches begun = searches.computeIfAbsent(from * 65_537L + to, pair -> {
+            int[] list = partitionsOf(from);
+            int start = list.length == 0
+                    ? 0
+                    : StableHash.below(list.length, StableHash.mix(table.resource().id(), pair));
+            IntPredicate fits = p -> mayMove(p, from, to);
+            return new Searches(
+                    new CircularSearch(list, start, p -> table.first(p) != from && fits.test(p)),
+                    new CircularSearch(list, start, fits));
+        });
+        int standby = begun.standbys().first(except);
+        return standby >= 0 ? standby : begun.all().first(except);
+    }
+
+    /** Only a move of the partition changes the answer, and that freezes it. */
+    private boolean mayMove(int p, int from, int to) {
+        return !table.isFrozen(p)
+                && table.holds(p, from)
+                && table.spreads(p, from, to, fairShares.perRack())
+                && table.staysApart(p, from, to)
+                && !(crowds(p, from, to) && !fairShares.isCounted(from));
     }
 
     /** A replica that must leave its broker stays in a rack that has too many only as the last choice of {@link #best}. */
