@@ -152,7 +152,7 @@ final class EntryReports {
 
     private List<Change> differences(Broker self) {
         List<Change> found = new ArrayList<>();
-        new TreeMap<>(self.entries()).forEach((name, id) -> {
+        self.entries().forEach((name, id) -> {
             Current own = current.get(name);
             if (own == null || !isRecorded(own, self.entries())) {
                 found.add(

@@ -1,5 +1,7 @@
 package io.muster.controller.session;
 
+import io.muster.rpc.v1.EntryRef;
+import java.util.Iterator;
 import com.google.protobuf.MessageLite;
 import io.muster.controller.decide.Command;
 import io.muster.controller.decide.balance.ReportLoads;
@@ -184,10 +186,25 @@ final class ReportQueue {
                         LOG.warn("Broker {} epoch {}: rejected a ready set change: {}", broker, epoch, refusal));
     }
 
-    /** Takes the first report and all that can be joined to it without changing their order. */
+    /** Takes the first report and all that can be joined to it. */
     private Report merged() {
         Report first = waiting.removeFirst();
         long size = first.bytes();
+        if (first.command() instanceof LeaveElections leave) {
+            // Leaves alternate with their releases. A leave may overtake a release, which lets those be joined too.
+            List<EntryRef> all = new ArrayList<>(leave.entries());
+            for (Iterator<Report> later = waiting.iterator(); later.hasNext(); ) {
+                Report report = later.next();
+                if (report.command() instanceof LeaveElections more) {
+                    size += report.bytes();
+                    all.addAll(more.entries());
+                    later.remove();
+                } else if (!(report.command() instanceof ReportReleased)) {
+                    break;
+                }
+            }
+            return new Report(new LeaveElections(broker, epoch, all), size);
+        }
         if (first.command() instanceof ReportReleased released) {
             List<Released> all = new ArrayList<>(released.released());
             while (next() instanceof ReportReleased more) {

@@ -1,5 +1,7 @@
 package io.muster.controller.session;
 
+import io.muster.rpc.v1.Released;
+import io.muster.rpc.v1.EntryRef;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.controller.decide.Command;
@@ -44,6 +46,24 @@ class ReportQueueTest {
         boolean taken = reports.add(Heartbeat.newBuilder().addBecameReady(MUCH).build(), List.of());
         reports.bring();
         return taken;
+    }
+
+    @Test
+    void manyLeavesAndTheirReleasesShareTwoCommands() {
+        ReportQueue reports = reports();
+        for (int i = 1; i <= 100; i++) {
+            Heartbeat heartbeat = Heartbeat.newBuilder()
+                    .addLeftElections(EntryRef.newBuilder().setName("role-" + i).setId(i))
+                    .addReleased(Released.newBuilder().setResourceId(i))
+                    .build();
+            assertThat(reports.add(heartbeat, List.of())).isTrue();
+        }
+        reports.bring();
+        asked.get(0).complete(true);
+        asked.get(1).complete(true);
+
+        assertThat(asked).hasSize(2);
+        assertThat(budget.bytes()).isZero();
     }
 
     @Test
