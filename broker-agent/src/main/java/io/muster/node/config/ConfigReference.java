@@ -3,9 +3,9 @@ package io.muster.node.config;
 import io.muster.config.ConfigKey;
 import io.muster.config.ConfigKeys;
 import io.muster.config.Role;
-import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Renders the reference page of the quorum config file from the definitions the reader uses, so that it cannot go stale. */
 public final class ConfigReference {
@@ -15,8 +15,8 @@ public final class ConfigReference {
             Each node has one `.properties` file in UTF-8. This page is generated from `io.muster.config.ConfigKeys`.
 
             * Sources, from lowest to highest precedence: the file, the environment, system properties, and the application
-              that embeds Muster. `broker.rack` is `MUSTER_BROKER_RACK` in the environment and `-Dbroker.rack` on the JVM's
-              command line. Variables without the prefix are ignored (many images set `LOG_DIR`). A `MUSTER_` variable
+              that embeds Muster. Every key has a variable: `broker.rack` is `MUSTER_BROKER_RACK` in the environment,
+              and `-Dbroker.rack` on the JVM's command line. Variables without the prefix are ignored (many images set `LOG_DIR`). A `MUSTER_` variable
               that is nearly a key causes a warning.
             * `${NAME}` in a value expands to another key or an environment variable; `${NAME:default}` adds a default.
             * Values are literal: no quotes, `~` or trailing comments. A backslash starts an escape sequence.
@@ -30,6 +30,7 @@ public final class ConfigReference {
 
             ## All keys
 
+            A key applies to every node, unless it names a role.
             """;
 
     private ConfigReference() {}
@@ -37,18 +38,6 @@ public final class ConfigReference {
     /** The page, in Markdown. */
     public static String markdown() {
         StringBuilder page = new StringBuilder(HEAD);
-        page.append("| key | default | used by |\n|---|---|---|\n");
-        for (ConfigKey<?> key : ConfigKeys.all()) {
-            page.append("| [`")
-                    .append(key.name())
-                    .append("`](#")
-                    .append(key.name().replace(".", ""))
-                    .append(") | ")
-                    .append(defaultOf(key))
-                    .append(" | ")
-                    .append(usersOf(key.roles()))
-                    .append(" |\n");
-        }
         ConfigKeys.all().forEach(key -> append(page, key));
         return page.toString();
     }
@@ -59,18 +48,14 @@ public final class ConfigReference {
                 .append("\n\n")
                 .append(key.meaning())
                 .append("\n\n");
-        List<String> facts = new java.util.ArrayList<>();
-        facts.add("type: " + key.type().name());
-        if (!key.type().range().isEmpty()) {
-            facts.add("values: " + key.type().range());
+        String values = Stream.of(key.type().name(), key.type().range(), key.type().unit())
+                .filter(fact -> !fact.isEmpty())
+                .collect(Collectors.joining(", "));
+        page.append("Type: %s. Default: %s.".formatted(values, defaultOf(key)));
+        if (key.roles().size() < Role.values().length) {
+            page.append(" Role: ").append(usersOf(key.roles())).append('.');
         }
-        if (!key.type().unit().isEmpty()) {
-            facts.add("unit: " + key.type().unit());
-        }
-        facts.add("default: " + defaultOf(key));
-        facts.add("used by: " + usersOf(key.roles()));
-        facts.add("environment: `" + key.environmentName() + "`");
-        page.append(facts.stream().collect(Collectors.joining("\n* ", "* ", "\n")));
+        page.append('\n');
     }
 
     private static String defaultOf(ConfigKey<?> key) {
