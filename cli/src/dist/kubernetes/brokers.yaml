@@ -1,4 +1,4 @@
-# Brokers for an autoscaler. They join the three nodes of muster.yaml, and move their replicas away before they stop; see docs/autoscaling.md.
+# Brokers for an autoscaler. They join the three nodes of muster.yaml, and move their replicas away before they stop; see docs/kubernetes.md.
 apiVersion: v1
 kind: ConfigMap
 metadata:

@@ -40,6 +40,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The file {@code muster-data.stamp} changes every second while the member runs. It reveals an older copy of the directory, such as a
  * restored backup, which counts as a lost disk. Back up, restore and move the directory as a whole, and move it only while the member is stopped.
+ *
+ * <p>The stamp stays valid through a crash, a full disk, a restore of the metadata, a rollback to an earlier release, and a move to
+ * another path or disk. A broker can restart on a full disk, unless the directory is buffered and its file system is copy-on-write. Every
+ * two seconds, a running member checks that the directory is still its own; if not, it is unhealthy and confirms no copy.
+ * docs/replication.md lists the restores that Muster cannot detect.
  */
 public final class DataDirectory {
     private static final SafeLogger LOG = SafeLogger.of(DataDirectory.class);
@@ -119,6 +124,13 @@ public final class DataDirectory {
      * <p>Muster calls {@link io.muster.agent.Workload#drop} for the orphans in the list, which were moved or deleted while this broker was
      * down. It only logs those that the metadata may not know about: after a restore, or if the directory was used with another
      * {@code log.dir}. It also keeps those of a resource that has a partition without a leader.
+     *
+     * <p>A broker that keeps running through a restore protects the listed copies and those whose {@code prepare} has succeeded. It reports up to
+     * 200,000 copies that the restored metadata does not know, of up to 2,000 resources. Further ones are not dropped, but {@code prepare} may
+     * overwrite them.
+     *
+     * <p>Unclean elections cannot be switched off while a broker without a list has a replica of the resource. Plain nodes, development
+     * clusters and the testkit need no list.
      *
      * @throws IllegalArgumentException if a partition has a number that no resource can have
      * @since 0.4.0

@@ -9,6 +9,14 @@ import org.jspecify.annotations.Nullable;
  * own link is the likely fault, and it {@linkplain Ownership#giveUp gives the partition up}.
  *
  * <p>A position is the end of a log in any unit, such as entries or bytes. Thread-safe; no method blocks.
+ *
+ * <p>After its second eviction, a follower must keep up for two lag times before it is readmitted. Each further eviction doubles that, up
+ * to 16; below the minimum it is readmitted at once. The controller replaces a follower that has fallen behind three times, whose
+ * position does not advance, or whose lag as a former member has not shrunk in 30 seconds or ten lag times, whichever is longer. This
+ * record is cleared when the follower has kept up for 32 lag times, its broker is fenced, or the leader changes.
+ *
+ * <p>After the minimum is raised, a write needs all replicas of a partition that has fewer. A new replica counts once it has caught up,
+ * or from a change of leader during its copy, and writes may then wait for that copy. A replica that is down or lags still counts.
  */
 public interface ReplicationTracker {
     /** Records that the leader has stored its log up to {@code end}. A lower end than before is ignored. */

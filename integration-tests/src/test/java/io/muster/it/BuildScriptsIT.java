@@ -21,7 +21,7 @@ class BuildScriptsIT {
     @BeforeEach
     void createRepository() throws Exception {
         run("(cd '" + ROOT + "'" + """
-                 && tar -c .ci/{full,common.sh,regenerate,set-version} {CHANGELOG,README}.md {.,*,*/*}/pom.xml docs/{,guides/}*.md) | tar -x
+                 && tar -c .ci/{full,common.sh,regenerate,set-version} {CHANGELOG,README}.md {.,*,*/*}/pom.xml docs/{,guides/}*.md examples/*/*.md) | tar -x
                 printf 'one - /first/\\r\\ntwo - /second/' >.ci/suites.txt
                 mkdir -p first {a,b}/src/test/java
                 echo '@Tag("one")' >a/src/test/java/OneIT.java

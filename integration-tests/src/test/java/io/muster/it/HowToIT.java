@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The first tutorial and every how-to page, word for word. Only the ports are others. */
+/** The first cluster and every example of the operations page, word for word. Only the ports are others. */
 @Tag("tools")
 class HowToIT {
     private static final Path DOCS = Distribution.home().resolve("docs");
@@ -35,16 +35,17 @@ class HowToIT {
 
     @Test
     void everyCommandOfEveryPageWorks() throws Exception {
-        List<String> tutorial = blocks(DOCS.resolve("first-cluster.md"));
+        List<String> tutorial = blocks(Files.readString(DOCS.resolve("first-cluster.md")));
         assertThat(run(tutorial.subList(0, tutorial.size() - 1)))
                 .contains("HEALTHY: node ", "3 of 3 brokers up; 12 partitions");
-        try (Stream<Path> pages = Files.list(DOCS.resolve("how-to"))) {
-            for (Path page : pages.sorted().toList()) {
-                // a reader takes longer between two pages than the cluster takes to settle
-                Script.run(
-                        dir, "muster health --wait 2m; for n in 1 2 3; do muster brokers can-stop $n --wait 2m; done");
-                assertThat(run(blocks(page))).as(page.toString()).isNotBlank().doesNotContain("Exception");
-            }
+        List<String> tasks = Stream.of(Files.readString(DOCS.resolve("operations.md")).split("\n## "))
+                .filter(section -> section.contains("```sh\n"))
+                .toList();
+        assertThat(tasks).hasSizeGreaterThanOrEqualTo(7);
+        for (String task : tasks) {
+            // a reader takes longer between two tasks than the cluster takes to settle
+            Script.run(dir, "muster health --wait 2m; for n in 1 2 3; do muster brokers can-stop $n --wait 2m; done");
+            assertThat(run(blocks(task))).as(task).isNotBlank().doesNotContain("Exception");
         }
         run(tutorial.subList(tutorial.size() - 1, tutorial.size()));
         assertThat(nodes()).as("nodes that the pages leave running").isEmpty();
@@ -77,8 +78,8 @@ class HowToIT {
         return running;
     }
 
-    private static List<String> blocks(Path page) throws IOException {
-        return Script.found("(?s)```sh\n(.*?)```", Files.readString(page));
+    private static List<String> blocks(String markdown) {
+        return Script.found("(?s)```sh\n(.*?)```", markdown);
     }
 
     private String reservedPort(MatchResult port) {

@@ -122,7 +122,7 @@ public final class AgentMetrics implements AgentListener, CallbackListener {
     /** Registers the gauges. */
     public void bind(Supplier<AgentStatus> status, Supplier<Number> failingJobs, Supplier<Number> oldestActionSeconds) {
         Gauge.builder("muster.agent.oldest.action", oldestActionSeconds)
-                .description("Age of the oldest running guarded action or hold; 0 if there is none.")
+                .description("Age of the oldest running guarded action; 0 if there is none.")
                 .baseUnit("seconds")
                 .register(registry);
         Gauge.builder("muster.agent.jobs.failing", failingJobs)

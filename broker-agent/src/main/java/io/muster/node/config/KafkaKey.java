@@ -20,25 +20,18 @@ record KafkaKey(List<String> names, Answer answer, String clause) {
     /** What becomes of a line that is moved from Kafka's file to this one. */
     enum Answer {
         /** Something here does the same under another name. */
-        RENAMED("renamed", "the equivalent is "),
+        RENAMED("the equivalent is "),
         /** Muster does without it. */
-        NOT_NEEDED("not needed", "remove it, it is not needed here: "),
+        NOT_NEEDED("remove it, it is not needed here: "),
         /** It is about data and clients, which Muster does not touch. */
-        APPLICATION("your application's", "remove it, it belongs to your application: "),
+        APPLICATION("remove it, it belongs to your application: "),
         /** Muster cannot do this yet. */
-        MISSING("not supported yet", "remove it, it is not supported yet: ");
+        MISSING("remove it, it is not supported yet: ");
 
-        private final String word;
         private final String advice;
 
-        Answer(String word, String advice) {
-            this.word = word;
+        Answer(String advice) {
             this.advice = advice;
-        }
-
-        /** For a table. */
-        String word() {
-            return word;
         }
     }
 

@@ -12,15 +12,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class KafkaKeyTest {
-    private static final Path PAGE = ConfigReferenceTest.repository().resolve("docs/from-kafka.md");
-    private static final String BEGIN = "<!-- keys:begin -->\n";
-    private static final String END = "<!-- keys:end -->";
-
     @TempDir
     private Path dir;
 
@@ -69,31 +64,6 @@ class KafkaKeyTest {
         assertThat(before)
                 .doesNotContainAnyElementsOf(
                         ConfigKeys.all().stream().map(ConfigKey::name).toList());
-    }
-
-    @Test
-    void thePageShowsTheTable() throws IOException {
-        String now = Files.readString(PAGE);
-        String drawn =
-                now.substring(0, now.indexOf(BEGIN) + BEGIN.length()) + table() + now.substring(now.indexOf(END));
-        if (Boolean.getBoolean("rewrite")) {
-            Files.writeString(PAGE, drawn);
-        }
-        assertThat(Files.readString(PAGE))
-                .as("docs/from-kafka.md is stale; write it anew by running this test with -Drewrite=true")
-                .isEqualTo(drawn);
-    }
-
-    private static String table() {
-        StringBuilder table = new StringBuilder("| key of Kafka | answer | here |\n|---|---|---|\n");
-        for (KafkaKey key : KafkaKey.ALL) {
-            table.append(key.names().stream().collect(Collectors.joining("`, `", "| `", "` | ")))
-                    .append(key.answer().word())
-                    .append(" | ")
-                    .append(key.clause())
-                    .append(" |\n");
-        }
-        return table.toString();
     }
 
     private String problemsOf(String text) throws IOException {

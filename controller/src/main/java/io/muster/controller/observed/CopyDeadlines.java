@@ -9,8 +9,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Decides when the target of a move has run out of time; docs/self-healing.md has the table. Each miss doubles a partition's next timeout, so
+ * Decides when the target of a move has run out of time; docs/self-healing.md has the rules. Each miss doubles a partition's next timeout, so
  * a copy of any length completes. Not thread-safe.
+ *
+ * <p>A balance move that has never reported progress has no deadline. A repair is redirected once after 10 s if its target has finished
+ * and reported nothing, while other brokers have finished copies of the resource. For durable data, the timeouts run only while a leader
+ * serves the partition.
  */
 final class CopyDeadlines {
     static final long STALLED_NS = 30_000_000_000L;

@@ -33,11 +33,11 @@ class ExamplesTest {
     void theTutorialShowsEachFileOfItsExample() throws IOException {
         Path example = EXAMPLES.resolve("sharded-store");
         Set<String> shown = new TreeSet<>();
-        Matcher file = SHOWN_FILE.matcher(Files.readString(Path.of("..", "docs", "tutorial.md")));
+        Matcher file = SHOWN_FILE.matcher(Files.readString(example.resolve("TUTORIAL.md")));
         while (file.find()) {
             shown.add(file.group(1));
             assertThat(file.group(2))
-                    .as("docs/tutorial.md shows another %s than %s has", file.group(1), example)
+                    .as("TUTORIAL.md shows another %s than %s has", file.group(1), example)
                     .isEqualTo(Files.readString(example.resolve(file.group(1))));
         }
         assertThat(shown).contains("pom.xml", "node.properties", "schema.sql").containsAll(sources(example));

@@ -161,6 +161,9 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
      * <p>A new resource needs as many eligible brokers as it has replicas. While there are fewer, as in a cluster that is starting, this
      * waits. When the timeout expires, it fails with FAILED_PRECONDITION and the number of eligible brokers; nothing was created. Other
      * refusals, such as an invalid name or an exceeded limit, do not wait.
+     *
+     * <p>It also waits for a controller, and then fails with NOT_CONTROLLER, or with UNKNOWN_OUTCOME if the creation was sent; retry then. It
+     * fails at once with UNAVAILABLE if every bootstrap address refuses the connection.
      */
     public CompletionStage<ResourceInfo> ensureResource(String name, ResourceSpec spec) {
         return calls.run(() -> resourceCall(name, spec).ensure());

@@ -17,14 +17,14 @@ public final class StatusPageKeys {
                             || settings.find(SecurityKeys.HTTP_TLS).orElse(false)),
             Role.ALL,
             "Whether `http.listener` serves the status page at `/`. Anyone who can reach it can read the cluster's "
-                    + "state and history (docs/status-page.md).");
+                    + "state and history (docs/observing.md).");
 
     public static final ConfigKey<Path> TOKEN_FILE = optional(
             "http.status.token.file",
             KeyTypes.file(),
             Role.ALL,
             "A file that contains a secret of at least 16 characters. Anyone who enters it on the status page can "
-                    + "drain brokers, pause or cancel operations and lift a hold. The file is read for each action. If this key "
+                    + "drain brokers, pause or cancel operations and lift a fencing hold. The file is read for each action. If this key "
                     + "is not set, the page is read-only.");
 
     public static final ConfigKey<Path> OPERATOR_FILE = optional(

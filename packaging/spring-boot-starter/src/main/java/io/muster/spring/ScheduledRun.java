@@ -15,6 +15,23 @@ import java.util.concurrent.Callable;
  *
  * <p>It cannot save a checkpoint, because that holds the job's last run. Thread-safe, so the method may pass it to other threads.
  *
+ * <p>The application fails to start, with the reason, if:
+ *
+ * <ul>
+ *   <li>the method is asynchronous, reactive or suspending, or has only an initial delay;
+ *   <li>it has several schedules, and one is not a cron expression;
+ *   <li>its bean is not a singleton, or is declared with a type that lacks the method;
+ *   <li>it is the application's only work, and is not visible during auto-configuration: its bean comes after {@link
+ *       MusterAutoConfiguration}, or its {@code scheduler} needs a bean or a placeholder configurer;
+ *   <li>a {@code SchedulingConfigurer}, or a subclass of Spring's annotation processor, replaces its task;
+ *   <li>the application defines its own {@code Muster} bean;
+ *   <li>it runs on Spring Boot 3.4.0, which ignores the {@code scheduler} attribute.
+ * </ul>
+ *
+ * <p>Such methods do not run with {@code muster.enabled=false} or in a test slice. The error handler and the task decorator of the
+ * application's scheduler do not apply to them, and the actuator lists them without their last and next run. A job takes
+ * {@code shutdown.timeout.ms} as its release timeout when it is created; after a change, run {@code muster resources alter --release-timeout}.
+ *
  * @since 0.6.0
  */
 public final class ScheduledRun {

@@ -42,7 +42,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Each race of docs/replication.md, arranged in a simulated cluster: it is harmless, and with its rule broken the check finds the loss. */
+/** Each race of docs/model/Replication.tla, arranged in a simulated cluster: it is harmless, and with its rule broken the check finds the loss. */
 @NullUnmarked
 class ReplicationRacesTest {
     private static final long MS = 1_000_000;

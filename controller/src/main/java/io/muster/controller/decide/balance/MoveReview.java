@@ -23,7 +23,14 @@ import java.util.TreeSet;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 
-/** Cancels, redirects or repurposes moves in progress, as part of one {@link BalanceRound}. Not thread-safe. */
+/**
+ * Cancels, redirects or repurposes moves in progress, as part of one {@link BalanceRound}. Not thread-safe.
+ *
+ * <p>A repair or a drain gets another target, and a balance move is cancelled, if {@code prepare} keeps throwing for 10 s or misses its
+ * timeout, or a follower does not advance for 30 s. A target that is fenced is replaced at once for stateless work. For durable data it
+ * has the replacement delay, and at most 30 s in a repair or a drain. A copy that has not started may be queued, so the progress of other
+ * copies on its broker counts for it. A move without another target keeps retrying.
+ */
 final class MoveReview {
     private final MetadataImage image;
     private final PartitionTransitions transitions;

@@ -30,6 +30,10 @@ import java.util.stream.IntStream;
  *
  * <p>The copy with the highest epoch and position has every acknowledged write. Without positions, so has the replica that was ready at
  * the highest offset of the lost log: to write without it, a leader would have had to see a later offset. Both hold only if every copy is reported.
+ *
+ * <p>A resume is also rejected if a restarted broker may have a copy that its application does not declare, or if the broker with the
+ * best copy cannot run the resource. It first waits for one session timeout after an election, and at most 8 s, so that brokers which the
+ * backup does not list can register.
  */
 final class NewestCopy {
     /**

@@ -18,6 +18,22 @@ import java.util.stream.IntStream;
 /**
  * Decides which replica may lead without consent after the {@link LastComplete} ones have restarted. Only an unclean stop explains a shorter
  * copy; missing files never do. Not thread-safe; lives for one decision.
+ *
+ * <p>The partition waits for an operator if:
+ *
+ * <ul>
+ *   <li>one of the last complete replicas does not return, or the {@code prepare} of a replica keeps failing;
+ *   <li>a replica is down, and its broker has stopped uncleanly and restarted since the last leader that accepted writes was elected: the
+ *       log does not show whether it was complete;
+ *   <li>a last complete replica is missing its files after a clean stop, or after an unclean one while none of them has data;
+ *   <li>all of them have a new disk or have reported a loss, because the data may be on a disk that is not mounted;
+ *   <li>the last leader returns without its files, after the others registered while it still led;
+ *   <li>there are several replicas and no positions;
+ *   <li>every replica is empty, and another broker stores the partition as an orphan.
+ * </ul>
+ *
+ * <p>A partition starts empty only if no write is recorded and no replica has lost files. If no replica lists it, it first waits until
+ * every broker is up or removed.
  */
 final class RestartElection {
 

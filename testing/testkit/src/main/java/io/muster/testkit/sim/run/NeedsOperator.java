@@ -1,6 +1,6 @@
 package io.muster.testkit.sim.run;
 
-/** The only states in which a partition may wait for a person. docs/needs-an-operator.md has the reason and the action for each. */
+/** The only states in which a partition may wait for a person. docs/self-healing.md has the reason and the action for each. */
 enum NeedsOperator {
     /** Half of the voters or more are down. */
     NO_QUORUM,

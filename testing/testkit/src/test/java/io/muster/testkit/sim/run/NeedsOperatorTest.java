@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** The manual promises exactly what the healing oracle enforces. */
 class NeedsOperatorTest {
-    private static final Path STATES = Path.of("../..", "docs", "needs-an-operator.md");
+    private static final Path STATES = Path.of("../..", "docs", "self-healing.md");
     private static final Path BOUNDS = Path.of("../..", "docs", "simulator.md");
 
     @Test
