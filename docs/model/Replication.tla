@@ -1,7 +1,18 @@
 ---------------------------- MODULE Replication ----------------------------
 (* The ready set of one partition of a replicated resource. There are no clocks and no leases: a fenced broker goes on with its old
    view for as long as it likes, as a token-fenced one without a quorum does. The model follows one write. Other writes could only
-   disable steps, so what holds for this one holds for each. Names in (round brackets) are classes. *)
+   disable steps, so what holds for this one holds for each. Names in (round brackets) are classes.
+
+   Each of these races loses an acknowledged write if Bug switches its rule off:
+     CheckedBeforePending      A write is acknowledged between catching up and admission. A follower is required before it is checked.
+     EvictionCountsAtOnce      The leader dies during an eviction. A follower stays required until its eviction is committed.
+     PendingTimesOut           The controller changes during an admission. An admission ends only when the version has advanced.
+     BrokerEpochIgnored        The follower restarts empty during its admission. An admission names the follower's broker epoch.
+     VersionIgnored            An admission arrives again after an eviction. A change names the version that it applies to.
+     PendingEndsWithOwnership  The lease expires and is renewed during an admission. Admissions belong to the leader epoch.
+     AcknowledgedBelowMinimum  The leader's own link is the broken one. No write is acknowledged below the minimum.
+     RestoredSetsTrusted       The quorum is restored from a backup. The highest position leads, and the others must catch up.
+     DataIdIgnored             An eligible replica returns with an empty disk. A new data id ends its eligibility. *)
 EXTENDS Naturals, FiniteSets
 
 CONSTANTS

@@ -62,7 +62,7 @@ final class CliReference {
         list(CONNECTION, page);
         page.append("\n## Change options\n\nA command with `[change]` in its synopsis takes these options.\n");
         list(groups.getOrDefault("change", List.of()), page);
-        page.append("\n## Shared options\n\nThese options mean the same in every synopsis that names them.\n");
+        page.append("\n## Shared options\n\nThese arguments and options mean the same in every command that does not describe them.\n");
         list(shared, page);
         Map<String, String> describedAt = new HashMap<>();
         commands.forEach(command -> section(command, groups, shared, describedAt, page));
@@ -80,7 +80,10 @@ final class CliReference {
 
     private static List<String> shared(List<CommandSpec> commands, Map<String, List<String>> groups) {
         Map<String, Integer> uses = new LinkedHashMap<>();
-        commands.forEach(command -> options(command).forEach(option -> uses.merge(item(option), 1, Integer::sum)));
+        for (CommandSpec command : commands) {
+            command.positionalParameters().forEach(parameter -> uses.merge(item(parameter), 1, Integer::sum));
+            options(command).forEach(option -> uses.merge(item(option), 1, Integer::sum));
+        }
         uses.values().removeIf(count -> count <= SHARED_ABOVE);
         groups.values().forEach(group -> group.forEach(uses::remove));
         return List.copyOf(uses.keySet());
@@ -98,7 +101,9 @@ final class CliReference {
         for (PositionalParamSpec parameter : spec.positionalParameters()) {
             String label = parameter.paramLabel();
             synopsis.add(parameter.arity().min() == 0 ? "[" + label + "]" : label);
-            items.add("`" + label + "`: " + String.join(" ", parameter.description()));
+            if (!shared.contains(item(parameter))) {
+                items.add(item(parameter));
+            }
         }
         List<OptionSpec> options = new ArrayList<>(options(spec));
         List<String> all = options.stream().map(CliReference::item).toList();
@@ -144,6 +149,10 @@ final class CliReference {
                         && !o.versionHelp()
                         && !List.of(o.names()).contains("--verbose"))
                 .toList();
+    }
+
+    private static String item(PositionalParamSpec parameter) {
+        return "`" + parameter.paramLabel() + "`: " + String.join(" ", parameter.description());
     }
 
     private static String item(OptionSpec option) {

@@ -125,7 +125,7 @@ public final class BrokerKeys {
             "1000",
             Role.ALL,
             "How long the guard stays open for `beforeRelease`, and how long a hand-over waits for `release` if the resource is "
-                    + "`fenced` or the work has failed. A resource can override this timeout (`muster resources create --release-timeout`).");
+                    + "token-fenced or the work has failed. A resource can override this timeout (`muster resources create --release-timeout`).");
 
     public static final ConfigKey<Long> LEAD_TIMEOUT_MS = withDefault(
             "broker.lead.timeout.ms",
