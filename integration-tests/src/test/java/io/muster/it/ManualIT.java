@@ -105,7 +105,7 @@ class ManualIT {
             browser.sees("#results a", "Deploys: ");
             browser.type("input", "replace voter");
             browser.sees("#results", "Replace a voter");
-            browser.press("Replace a voter");
+            browser.press("Cluster operations: Replace a voter");
             browser.sees("article", "muster quorum add-voter 2");
             browser.inspect("site");
         }
