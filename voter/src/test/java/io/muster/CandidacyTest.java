@@ -13,14 +13,19 @@ import io.muster.client.ResourceSpec;
 import io.muster.config.ports.PortBlock;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
+import io.muster.routes.Leader;
 import io.muster.rpc.v1.ExplainPartitionReply;
 import io.muster.rpc.v1.ExplainPartitionRequest;
+import io.muster.rpc.v1.PartitionPhase;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -297,6 +302,79 @@ class CandidacyTest {
     }
 
     @Test
+    void anElectionGetsNoStandby() throws Exception {
+        try (Candidacy first = second.enter("standby");
+                Candidacy next = enterSecond(first, third)) {
+            assertThatThrownBy(() -> Answers.await(voter.admin().setReplicas(next.name(), 2)))
+                    .hasMessageContaining("it is an election, which has one replica");
+        }
+    }
+
+    @Test
+    void theOnlyCandidateLeavesTheClusterForGood() throws Exception {
+        try (Muster member = node(10).join()) {
+            own(member.enter("last"));
+            assertThat(member.leave(LONG).unregistered()).isTrue();
+        }
+    }
+
+    @Test
+    void closingEndsAWaitForRoutesThatLag() throws Exception {
+        try (Muster cut = node(11).join()) {
+            Candidacy candidacy = cut.enter("lagging");
+            own(candidacy);
+            cut.cutOff(true);
+            FutureTask<Optional<Leader>> owner = new FutureTask<>(() -> candidacy.awaitOwner(Duration.ofDays(1)));
+            Thread waiter = new Thread(owner);
+            waiter.start();
+            await().until(() -> waiter.getState() == Thread.State.TIMED_WAITING);
+
+            candidacy.close();
+            await().until(owner::isDone);
+            assertThat(owner.get()).isEmpty();
+            cut.cutOff(false);
+        }
+    }
+
+    /** The steps of "Replace an ordinary resource" in docs/elections.md. */
+    @Test
+    void anElectionReplacesAnOrdinaryResourceWithoutTwoOwners() throws Exception {
+        Calls old = new Calls();
+        try (Muster member = node(12).resource("poller", ResourceSpec.of(1, 1).onBrokersWith(Map.of("old", "yes")))
+                .set("broker.tags", "old=yes")
+                .handles("poller")
+                .join(old)) {
+            await().atMost(LONG).until(() -> old.calls.contains("lead"));
+            try (Candidacy candidacy = second.enter("poller")) {
+                assertThatThrownBy(() -> own(candidacy)).hasMessageContaining("Replace an ordinary resource");
+
+                Answers.await(voter.admin().setPaused("poller", true));
+                await().atMost(LONG).until(() -> phase("poller") == PartitionPhase.LEADERLESS);
+                assertThat(old.calls).endsWith("release");
+                Answers.await(voter.admin().deleteResource("poller"));
+                await().atMost(LONG).until(() -> candidacy.ownership().isPresent());
+            }
+            await().atMost(LONG).until(() -> phase("poller") == PartitionPhase.LEADERLESS);
+            assertThat(member.health().isReady()).isTrue();
+            assertThat(old.calls).containsOnlyOnce("lead");
+        }
+    }
+
+    @Test
+    void aSingletonThatWasAnElectionIsNotSaidToHaveCandidates() throws Exception {
+        try (Candidacy candidacy = second.enter("former")) {
+            own(candidacy);
+        }
+        try (Muster member = node(13).singleton("former", new Calls()).join()) {
+            await().atMost(LONG).until(() -> member.leaderOf("former", 0)
+                    .filter(leader -> leader.nodeId() == 13)
+                    .isPresent());
+            assertThatThrownBy(() -> Answers.await(voter.admin().deleteResource("former")))
+                    .hasMessageContaining("it is a singleton, and its code is running on broker 13");
+        }
+    }
+
+    @Test
     void badUsesAreRefusedAtOnce() {
         assertThatThrownBy(() -> second.enter("a/b")).isInstanceOf(IllegalArgumentException.class);
         try (Candidacy open = second.enter("twice")) {
@@ -313,6 +391,12 @@ class CandidacyTest {
 
     private static List<Integer> candidates(String name) {
         return Answers.await(voter.admin().describeResource(name)).getResource().getCandidatesList();
+    }
+
+    private static PartitionPhase phase(String name) {
+        return Answers.await(voter.admin().describePartition(name, 0))
+                .getPartition()
+                .getPhase();
     }
 
     private static ExplainPartitionReply explain(String name) {
