@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 import picocli.CommandLine;
@@ -65,6 +66,7 @@ final class CliReference {
         page.append("\n## Shared options\n\nThese arguments and options mean the same in every command that does not describe them.\n");
         list(shared, page);
         Map<String, String> describedAt = new HashMap<>();
+        CONNECTION.forEach(item -> describedAt.put(item, "Connection options"));
         commands.forEach(command -> section(command, groups, shared, describedAt, page));
         return page.toString();
     }
@@ -89,7 +91,7 @@ final class CliReference {
         return List.copyOf(uses.keySet());
     }
 
-    /** @param describedAt the command under which each long description of an option stands; later commands link to it */
+    /** @param describedAt the heading under which each long description of an option stands; later commands link to it */
     private static void section(
             CommandSpec spec,
             Map<String, List<String>> groups,
@@ -133,8 +135,11 @@ final class CliReference {
                 }
             }
         }
-        elsewhere.forEach((command, names) -> items.add("%s: as for [`%s`](#%s)."
-                .formatted(String.join(", ", names), command, command.replace(' ', '-'))));
+        elsewhere.forEach((heading, names) -> items.add("%s: see [%s](#%s)."
+                .formatted(
+                        String.join(", ", names),
+                        heading,
+                        heading.toLowerCase(Locale.ROOT).replace(' ', '-'))));
         synopsis.addAll(taken);
         page.append("\n## ").append(spec.qualifiedName()).append("\n\n");
         page.append('`').append(String.join(" ", synopsis)).append("`\n\n");
