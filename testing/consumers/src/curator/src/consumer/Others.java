@@ -18,7 +18,7 @@ final class Others {
         System.out.println("curator of this program: " + LeaderLatch.State.LATENT);
     }
 
-    /** Only compiled. ElectionPagesTest checks that it is the code of docs/alternatives.md. */
+    /** Only compiled. ElectionPagesTest checks that it is the code of docs/from-curator.md. */
     static LeaderLatch enter(CuratorFramework curator, Cleanup cleanup) throws Exception {
         LeaderLatch latch = new LeaderLatch(curator, "/cleanup");
         latch.addListener(new LeaderLatchListener() {

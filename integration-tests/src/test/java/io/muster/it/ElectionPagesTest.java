@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.platform.commons.support.ReflectionSupport;
 
-/** Runs the code of docs/alternatives.md and docs/elections.md. It is public because that code calls it from another class loader. */
+/** Runs the code of docs/from-curator.md and docs/elections.md. It is public because that code calls it from another class loader. */
 @Tag("gate")
 @Timeout(120)
 public class ElectionPagesTest {
@@ -62,7 +62,7 @@ public class ElectionPagesTest {
     }
 
     private URLClassLoader compile() throws IOException {
-        String source = PROGRAM.formatted(block("alternatives.md", "muster-latch"), block("elections.md", "election"));
+        String source = PROGRAM.formatted(block("from-curator.md", "muster-latch"), block("elections.md", "election"));
         return Javac.compile(
                 Files.writeString(dir.resolve("Pages.java"), source), System.getProperty("java.class.path"), dir);
     }
@@ -111,6 +111,6 @@ public class ElectionPagesTest {
     @Test
     void theCuratorCodeIsThatOfAConsumer() throws IOException {
         assertThat(Files.readString(Path.of("../testing/consumers/src/curator/src/consumer/Others.java")))
-                .containsIgnoringWhitespaces(block("alternatives.md", "curator-latch"));
+                .containsIgnoringWhitespaces(block("from-curator.md", "curator-latch"));
     }
 }

@@ -41,7 +41,7 @@ class TaughtProgramsTest {
             Map.entry("recipes.md: Confirm before acknowledging", "closes-store"),
             Map.entry("recipes.md: Spring Integration's leader roles", "election"),
             Map.entry("elections.md: Elections", "election"),
-            Map.entry("alternatives.md: LeaderLatch", "election"),
+            Map.entry("from-curator.md: LeaderLatch", "election"),
             Map.entry("recipes.md: A daily job", "daily-job"));
 
     /** The calls and callbacks that change how Muster treats a program. {@code .guard} also stands for its variants. */
@@ -96,7 +96,7 @@ class TaughtProgramsTest {
 
     private static Map<String, String> programs() throws IOException {
         List<Path> pages = new ArrayList<>();
-        Stream.of("README.md", "docs/embedding.md", "docs/elections.md", "docs/alternatives.md", "docs/recipes.md")
+        Stream.of("README.md", "docs/embedding.md", "docs/elections.md", "docs/from-curator.md", "docs/recipes.md")
                 .forEach(page -> pages.add(Path.of("..", page)));
         try (Stream<Path> guides = Files.list(Path.of("../docs/guides"))) {
             guides.forEach(pages::add);
