@@ -57,13 +57,16 @@ final class CliReference {
                 .getSubcommands()
                 .get("drain")
                 .getCommandSpec();
-        groups.put("change", CHANGE.stream().map(drain::findOption).map(CliReference::item).toList());
+        groups.put(
+                "change",
+                CHANGE.stream().map(drain::findOption).map(CliReference::item).toList());
         List<String> shared = shared(commands, groups);
         page.append("\n## Connection options\n\nA command with `[connection]` in its synopsis takes these options.\n");
         list(CONNECTION, page);
         page.append("\n## Change options\n\nA command with `[change]` in its synopsis takes these options.\n");
         list(groups.getOrDefault("change", List.of()), page);
-        page.append("\n## Shared options\n\nThese arguments and options mean the same in every command that does not describe them.\n");
+        page.append(
+                "\n## Shared options\n\nThese arguments and options mean the same in every command that does not describe them.\n");
         list(shared, page);
         Map<String, String> describedAt = new HashMap<>();
         CONNECTION.forEach(item -> describedAt.put(item, "Connection options"));

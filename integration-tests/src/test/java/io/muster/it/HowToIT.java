@@ -38,7 +38,8 @@ class HowToIT {
         List<String> tutorial = blocks(Files.readString(DOCS.resolve("first-cluster.md")));
         assertThat(run(tutorial.subList(0, tutorial.size() - 1)))
                 .contains("HEALTHY: node ", "3 of 3 brokers up; 12 partitions");
-        List<String> tasks = Stream.of(Files.readString(DOCS.resolve("operations.md")).split("\n## "))
+        List<String> tasks = Stream.of(
+                        Files.readString(DOCS.resolve("operations.md")).split("\n## "))
                 .filter(section -> section.contains("```sh\n"))
                 .toList();
         assertThat(tasks).hasSizeGreaterThanOrEqualTo(7);

@@ -48,7 +48,8 @@ public final class ConfigReference {
                 .append("\n\n")
                 .append(key.meaning())
                 .append("\n\n");
-        String values = Stream.of(key.type().name(), key.type().range(), key.type().unit())
+        String values = Stream.of(
+                        key.type().name(), key.type().range(), key.type().unit())
                 .filter(fact -> !fact.isEmpty())
                 .collect(Collectors.joining(", "));
         page.append("Type: %s. Default: %s.".formatted(values, defaultOf(key)));

@@ -14,9 +14,7 @@ class DocSiteTest {
 
         assertThat(Path.of("../docs/images/status-page.png")).isNotEmptyFile();
         assertThat(site.resolve("index.html")).content().contains("src=\"../docs/images/status-page.png\"");
-        assertThat(site.resolve("docs/observing.html"))
-                .content()
-                .contains("src=\"../../docs/images/status-page.png\"");
+        assertThat(site.resolve("docs/observing.html")).content().contains("src=\"../../docs/images/status-page.png\"");
     }
 
     @Test

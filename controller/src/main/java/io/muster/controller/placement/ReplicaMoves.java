@@ -1,9 +1,9 @@
 package io.muster.controller.placement;
 
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
@@ -285,7 +285,8 @@ final class ReplicaMoves {
             int[] list = partitionsOf(from);
             int start = list.length == 0
                     ? 0
-                    : StableHash.below(list.length, StableHash.mix(table.resource().id(), pair));
+                    : StableHash.below(
+                            list.length, StableHash.mix(table.resource().id(), pair));
             IntPredicate fits = p -> mayMove(p, from, to);
             return new Searches(
                     new CircularSearch(list, start, p -> table.first(p) != from && fits.test(p)),

@@ -1,7 +1,5 @@
 package io.muster.controller.session;
 
-import io.muster.rpc.v1.EntryRef;
-import java.util.Iterator;
 import com.google.protobuf.MessageLite;
 import io.muster.controller.decide.Command;
 import io.muster.controller.decide.balance.ReportLoads;
@@ -19,6 +17,7 @@ import io.muster.controller.submit.Errors;
 import io.muster.controller.submit.Submitter;
 import io.muster.error.ErrorCode;
 import io.muster.logging.SafeLogger;
+import io.muster.rpc.v1.EntryRef;
 import io.muster.rpc.v1.EntryRefusal;
 import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.LeadReport;
@@ -30,6 +29,7 @@ import io.muster.rpc.v1.ReplicaPosition;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;

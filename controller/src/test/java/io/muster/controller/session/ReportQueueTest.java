@@ -1,16 +1,16 @@
 package io.muster.controller.session;
 
-import io.muster.rpc.v1.Released;
-import io.muster.rpc.v1.EntryRef;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.controller.decide.Command;
 import io.muster.controller.decide.suspicion.Parking;
 import io.muster.controller.submit.Submitter;
+import io.muster.rpc.v1.EntryRef;
 import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.LossesRecorded;
 import io.muster.rpc.v1.LostReplica;
 import io.muster.rpc.v1.PartitionRefs;
+import io.muster.rpc.v1.Released;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
