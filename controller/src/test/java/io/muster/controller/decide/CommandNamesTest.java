@@ -14,13 +14,13 @@ class CommandNamesTest {
     private static final String LABELS = """
             advance-operations alter-resource announce-endpoints assign-node-id balance begin-generation bootstrap
             cancel-hand-over change-operation change-ready-sets clear-checkpoints continue-hand-overs correct-replicas
-            create-resource delete-resource elect-by-position elect-leader end-hold fence-broker finalize-level
-            forget-brokers free-broker-id grant-leaderless grant-overdue grow-resource lease-over lift-hold
-            migrate-operator-fences move-leader note-voters pause-balance raise-level reassign-partition
-            record-inventory record-timing register-broker release-partition report-leads report-loads
-            report-lost-replicas report-ready report-released report-written retry-drops save-checkpoints
-            set-checkpoint set-cordon set-fence set-policy set-revocation set-settings set-traits shrink-resource
-            start-operation stop-broker tick-clock unfence-broker withdraw-leases
+            create-resource delete-resource elect-by-position elect-leader end-hold enter-election fence-broker
+            finalize-level forget-brokers free-broker-id grant-leaderless grant-overdue grow-resource lease-over
+            leave-elections lift-hold migrate-operator-fences move-leader note-voters pause-balance raise-level
+            reassign-partition record-inventory record-timing register-broker release-partition
+            report-leads report-loads report-lost-replicas report-ready report-released report-written
+            retry-drops save-checkpoints set-checkpoint set-cordon set-fence set-policy set-revocation set-settings
+            set-traits shrink-resource start-operation stop-broker tick-clock unfence-broker withdraw-leases
             """;
 
     @Test

@@ -48,6 +48,7 @@ public final class StopCheck {
 
     private final boolean waitsForMoves;
     private final List<String> reasons = new ArrayList<>();
+    private final Set<String> leaderless = new HashSet<>();
     private int count;
 
     /**
@@ -167,6 +168,7 @@ public final class StopCheck {
                 && !reserveAnotherLeader(state)
                 && !hasAnotherCandidate(state)
                 && !mayBecomeDormant(state)) {
+            leaderless.add(state.resource().name());
             object(name + " would have no leader: no other broker may lead it" + whyNoOtherLeader(state));
         }
     }
@@ -221,6 +223,11 @@ public final class StopCheck {
         if (reasons.size() < TOLD) {
             reasons.add(reason);
         }
+    }
+
+    /** True if one of the reasons is that a partition of the resource would have no leader. */
+    public boolean needsLeaderFor(String resource) {
+        return leaderless.contains(resource);
     }
 
     /** The first reasons, each a clause. */

@@ -1,5 +1,8 @@
 package io.muster.controller.decide.resource;
 
+import io.muster.controller.decide.Decision;
+import io.muster.log.v1.CauseKind;
+import io.muster.metadata.image.resource.Resource;
 import static io.muster.metadata.image.PartitionState.NONE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -96,6 +99,17 @@ class CandidacyDecisionsTest {
         decider.run(AlterResource.of(change.setName(NAME).build()));
     }
 
+    /** An election refuses that change, but a singleton may have had two replicas before its first entry. */
+    private void storeTwoReplicas() {
+        Resource resource = election().resource();
+        Record policy = Record.newBuilder()
+                .setResourcePolicy(resource.policy().toRecord(resource.id()).toBuilder()
+                        .setReplicationFactor(2))
+                .build();
+        decider.run((image, context) ->
+                Decision.of(CauseKind.RESOURCE_CHANGE, Decision.CONTROLLER, "It has two replicas", List.of(policy)));
+    }
+
     private void pin(int broker) {
         decider.run(new ReassignPartition(ReassignPartitionRequest.newBuilder()
                 .setResource(NAME)
@@ -189,7 +203,7 @@ class CandidacyDecisionsTest {
     @Test
     void anElectionDoesNotReturnToItsPreferredReplica() {
         enter(1, 2);
-        alter(AlterResourceRequest.newBuilder().setReplicas(2));
+        storeTwoReplicas();
         decider.settle();
         decider.kill(1);
         decider.run(new UnfenceBroker(1, decider.epoch(1), "it is back"));
@@ -204,7 +218,7 @@ class CandidacyDecisionsTest {
     @Test
     void aReplacementThatBeganEarlierDoesNotTakeTheNameFromANewOwner() {
         enter(1, 2);
-        alter(AlterResourceRequest.newBuilder().setReplicas(2));
+        storeTwoReplicas();
         decider.settle();
         enter(3);
         decider.kill(2);

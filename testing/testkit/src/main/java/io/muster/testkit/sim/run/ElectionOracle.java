@@ -184,8 +184,7 @@ final class ElectionOracle {
         return unless(
                 cluster.liveBrokers().stream()
                         .flatMap(id -> DeployGates.stopCheck(cluster, id).stream())
-                        .flatMap(check -> check.reasons().stream())
-                        .noneMatch(reason -> reason.startsWith(name + "/0 would")),
+                        .noneMatch(check -> check.needsLeaderFor(name)),
                 "can-stop objects because of an election");
     }
 
