@@ -33,7 +33,6 @@ import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.BrokerLimits;
 import io.muster.metadata.image.broker.HandledResources;
 import io.muster.metadata.record.DownConverter;
-import io.muster.rpc.v1.AlterResourceRequest;
 import io.muster.rpc.v1.DeleteResourceRequest;
 import io.muster.rpc.v1.EntryRef;
 import io.muster.rpc.v1.LeadReport;
@@ -93,10 +92,6 @@ class CandidacyDecisionsTest {
     private void cordon(int id) {
         decider.run(new SetCordon(
                 SetBrokerCordonRequest.newBuilder().setId(id).setCordoned(true).build()));
-    }
-
-    private void alter(AlterResourceRequest.Builder change) {
-        decider.run(AlterResource.of(change.setName(NAME).build()));
     }
 
     /** An election refuses that change, but a singleton may have had two replicas before its first entry. */
