@@ -1,5 +1,6 @@
 package io.muster.testkit.sim.run;
 
+import io.muster.log.v1.OwnershipMode;
 import static io.muster.testkit.sim.run.GroundTruth.SECOND;
 
 import io.muster.agent.core.port.CallbackKind;
@@ -28,6 +29,8 @@ final class HealingOracle {
     /** See {@link Survivors#lacksStaleReplica}. */
     private static final int GRACE_SECONDS = 300;
 
+    private static final int PLANNED_RELEASE_SECONDS = 300;
+
     /** How long a partition may lack replicas, after its replacement delay and the timeout of a hung {@code prepare}. */
     static final int REPAIR_SECONDS = 180;
 
@@ -40,6 +43,7 @@ final class HealingOracle {
     // By slot. These are totals, so that a partition that fails again and again is found too.
     private final Map<Integer, Integer> unservedSeconds = new HashMap<>();
     private final Map<Integer, Integer> graceSeconds = new HashMap<>();
+    private final Map<Integer, Integer> releaseSeconds = new HashMap<>();
     private final Map<Integer, Integer> underReplicatedSeconds = new HashMap<>();
 
     /** Must be created before the incidents. */
@@ -79,6 +83,10 @@ final class HealingOracle {
                     && graceSeconds.merge(state.slot(), 1, Integer::sum) <= GRACE_SECONDS) {
                 return false;
             }
+            if (awaitsHungRelease(state)
+                    && releaseSeconds.merge(state.slot(), 1, Integer::sum) <= PLANNED_RELEASE_SECONDS) {
+                return false;
+            }
             long bound = unservedBound(state.resource());
             require(
                     FailureClass.OUTAGE,
@@ -100,6 +108,15 @@ final class HealingOracle {
                             + " working replicas, and healthy brokers could hold " + possible);
         }
         return replicas >= possible;
+    }
+
+    /** A planned hand-over of a leased partition waits five minutes for the callbacks of a running owner (docs/hand-overs.md). */
+    private boolean awaitsHungRelease(PartitionState state) {
+        return incidents.contains(Incident.HUNG_RELEASE)
+                && state.isHandingOver()
+                && state.resource().ownership() != OwnershipMode.TOKEN_FENCED
+                && cluster.liveBrokers().contains(state.releasing())
+                && !survivors.isHealthy(state, state.releasing());
     }
 
     /** A missed timeout doubles the partition's next one (docs/self-healing.md), and the longer call may be the second to hang. */
