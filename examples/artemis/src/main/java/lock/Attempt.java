@@ -74,9 +74,13 @@ final class Attempt {
         return new UnavailableStateException("This broker has lost its ownership of " + candidacy.name() + ".");
     }
 
+    /** A suspension counts as a loss: the guard has closed the link to the backup, and the sequence could not be raised. */
     private boolean isValid() {
         Ownership ownership = won;
-        return ownership != null && !isLost && ownership.isValid();
+        if (ownership != null && !ownership.isValid() && !isLost) {
+            lose();
+        }
+        return ownership != null && !isLost;
     }
 
     /** Guards the broker's connections, and stops the broker when the ownership ends. */
