@@ -2,6 +2,7 @@ package lock;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.activemq.artemis.core.replication.ReplicationManager;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.ActiveMQServer.SERVER_STATE;
@@ -11,12 +12,13 @@ import org.apache.activemq.artemis.lockmanager.DistributedLock.UnavailableLockLi
 import org.jspecify.annotations.Nullable;
 
 /**
- * The broker that holds a lock. Artemis does not give a lock manager its server, so this reads two private fields of the lock's listener.
+ * The broker that holds a lock. Artemis does not give a lock manager its server, so this reads three private fields of the lock's listener.
  * A release of Artemis without them does not start.
  */
 record Activation(ReplicationPrimaryActivation primary) {
     private static final VarHandle SERVER = field("activeMQServer", ActiveMQServerImpl.class);
     private static final VarHandle REPLICATION = field("replicationManager", ReplicationManager.class);
+    private static final VarHandle STOPPING = field("stoppingServer", AtomicBoolean.class);
 
     /** Initializes this class, which finds the fields or throws. */
     static void checkVersion() {}
@@ -43,9 +45,14 @@ record Activation(ReplicationPrimaryActivation primary) {
         return (ActiveMQServer) SERVER.get(primary);
     }
 
+    /** False as soon as Artemis has decided to stop. The server's state shows that only later. */
+    boolean isServing() {
+        return server().getState() == SERVER_STATE.STARTED && !((AtomicBoolean) STOPPING.get(primary)).get();
+    }
+
     /**
-     * The link to the backup. After a failure, Artemis clears it when it has raised the activation sequence. The getter would block an I/O
-     * thread, because Artemis holds its monitor throughout a failback.
+     * The link to the backup. After a failure, Artemis clears it when it has raised the activation sequence, or has decided to stop. The getter
+     * would block an I/O thread, because Artemis holds its monitor throughout a failback.
      */
     @Nullable ReplicationManager replication() {
         return (ReplicationManager) REPLICATION.getVolatile(primary);

@@ -5,7 +5,6 @@ import lock.GuardedWrites.Verdict;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.core.remoting.impl.netty.NettyConnection;
 import org.apache.activemq.artemis.core.replication.ReplicationManager;
-import org.apache.activemq.artemis.core.server.ActiveMQServer.SERVER_STATE;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerConnectionPlugin;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +39,7 @@ final class Guard implements ActiveMQServerConnectionPlugin {
 
     private Verdict verdict() {
         ReplicationManager link = activation.replication();
-        boolean isServing = activation.server().getState() == SERVER_STATE.STARTED;
+        boolean isServing = activation.isServing();
         if (link != null || isServing) {
             lastLink = link;
         } else {
