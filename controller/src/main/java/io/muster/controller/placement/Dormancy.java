@@ -17,23 +17,24 @@ public final class Dormancy {
 
     /** By the name of their resource. */
     public static List<PartitionState> partitions(MetadataImage image) {
-        return image.sets()
-                .maybeDormant()
-                .mapToObj(image::partitionAt)
-                .filter(state -> isDormant(image, state))
+        return unsorted(image)
                 .sorted(Comparator.comparing(state -> state.resource().name()))
                 .toList();
     }
 
+    private static Stream<PartitionState> unsorted(MetadataImage image) {
+        return image.sets().maybeDormant().mapToObj(image::partitionAt).filter(state -> isDormant(image, state));
+    }
+
     /** The partitions that are meant to have no leader: the dormant ones, and those of paused resources. */
     public static int restingCount(MetadataImage image) {
-        return image.pausedLeaderlessCount() + partitions(image).size();
+        return image.pausedLeaderlessCount() + (int) unsorted(image).count();
     }
 
     /** The partitions that lack a ready replica, without the dormant ones. */
     public static int notReadyCount(MetadataImage image) {
         return image.sets().notReadyCount()
-                - (int) partitions(image).stream()
+                - (int) unsorted(image)
                         .filter(state -> image.sets().isNotReady(state.slot()))
                         .count();
     }
