@@ -56,13 +56,15 @@ public final class Handlers {
     }
 
     private static boolean hasWorkload(Broker broker, Resource resource) {
-        return broker.isCandidate(resource)
-                || (broker.hasCode(resource) && !broker.workload().excludes(resource.name()));
+        return broker.hasCode(resource) && !broker.workload().excludes(resource.name());
     }
 
     /** For a single question. It reads the other brokers only if they matter: callers ask for every broker and dormant resource. */
     public static boolean handles(MetadataImage image, int id, Resource resource) {
         Broker broker = image.broker(id).orElseThrow();
+        if (broker.isCandidate(resource)) {
+            return true;
+        }
         return isIdle(broker) && broker.hasCode(resource)
                 ? new Handlers(image).handles(broker, resource)
                 : hasWorkload(broker, resource) && !lacksList(broker, resource);
