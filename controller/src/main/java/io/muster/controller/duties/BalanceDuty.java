@@ -211,9 +211,10 @@ final class BalanceDuty {
     long nextNs(MetadataImage committed) {
         long nextNs = Math.min(lastNs + settings.get().balanceIntervalNs(), lastTickNs + TICK_NS);
         nextNs = Math.min(nextNs, continuesNs(committed, settings.get()));
-        if (underWay || !(isAwaited || isResumed)) {
+        if (underWay) {
             return nextNs;
         }
-        return isAwaited ? Math.min(nextNs, awaitedNs(committed)) : Math.min(nextNs, lastRoundNs + handOverPauseNs(committed));
+        nextNs = Math.min(nextNs, awaitedNs(committed));
+        return isResumed ? Math.min(nextNs, lastRoundNs + handOverPauseNs(committed)) : nextNs;
     }
 }
