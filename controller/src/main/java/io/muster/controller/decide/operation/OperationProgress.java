@@ -38,8 +38,7 @@ public final class OperationProgress {
                 + count(
                         image,
                         operation,
-                        (state, id) -> (state.leader() == id || state.releasing() == id)
-                                && state.resource().replicationFactor() > 1);
+                        (state, id) -> state.owner() == id && state.resource().replicationFactor() > 1);
     }
 
     /** The replicas of the operation's brokers that match, each given with its broker's id. */
