@@ -63,6 +63,11 @@ record ObservedBroker(
         return partition.isReady(id) && partition.resource().id() < report.offset() ? State.STANDBY : State.PREPARING;
     }
 
+    /** True if it reports no condition for the partition. */
+    boolean isSteady(PartitionState partition) {
+        return conditionsOf(partition).state(partition.partition()) == null;
+    }
+
     boolean hasLostData() {
         BrokerVitals vitals = report.vitals();
         return vitals != null && !vitals.getDataProblem().isEmpty();
