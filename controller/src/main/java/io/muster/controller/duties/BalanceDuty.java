@@ -99,7 +99,9 @@ final class BalanceDuty {
         if (pace.endQuickSteps(nowNs)) {
             hasMore();
         }
-        boolean isDue = nowNs >= awaitedNs(committed) || nowNs - lastNs >= now.balanceIntervalNs() || nowNs >= continuesNs(committed, now);
+        boolean isDue = nowNs >= awaitedNs(committed)
+                || nowNs - lastNs >= now.balanceIntervalNs()
+                || nowNs >= continuesNs(committed, now);
         if (!isDue && isResumed && !underWay && nowNs - lastRoundNs >= handOverPauseNs(committed)) {
             continueHandOvers(now.balance(), committed, nowNs);
         }

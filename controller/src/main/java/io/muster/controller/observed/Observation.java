@@ -131,7 +131,8 @@ public final class Observation implements Evidence {
             return false;
         }
         ObservedBroker owner = broker(partition.releasing());
-        // An owner that has applied the whole log and reports nothing has released it, and only the commit of that is missing.
+        // An owner that has applied the whole log and reports nothing has released it, and only the commit of that is
+        // missing.
         boolean hasReleased = owner.isSteady(partition) && owner.report().offset() >= image.nextOffset();
         return !owner.isFenced() && !owner.lacksLease() && owner.state(partition) == State.RELEASING && !hasReleased;
     }

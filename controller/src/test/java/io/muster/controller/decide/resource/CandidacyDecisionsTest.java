@@ -1,13 +1,11 @@
 package io.muster.controller.decide.resource;
 
-import io.muster.controller.decide.Decision;
-import io.muster.log.v1.CauseKind;
-import io.muster.metadata.image.resource.Resource;
 import static io.muster.metadata.image.PartitionState.NONE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.muster.controller.decide.Decider;
+import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.Voters;
 import io.muster.controller.decide.cluster.Bootstrap;
 import io.muster.controller.decide.handover.ReassignPartition;
@@ -24,6 +22,7 @@ import io.muster.controller.placement.RecentFailures;
 import io.muster.controller.placement.ReplicaId;
 import io.muster.controller.placement.Rollout;
 import io.muster.log.v1.Batch;
+import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.Record;
 import io.muster.metadata.image.ImageLoader;
@@ -32,6 +31,7 @@ import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.BrokerLimits;
 import io.muster.metadata.image.broker.HandledResources;
+import io.muster.metadata.image.resource.Resource;
 import io.muster.metadata.record.DownConverter;
 import io.muster.rpc.v1.DeleteResourceRequest;
 import io.muster.rpc.v1.EntryRef;
@@ -98,8 +98,8 @@ class CandidacyDecisionsTest {
     private void storeTwoReplicas() {
         Resource resource = election().resource();
         Record policy = Record.newBuilder()
-                .setResourcePolicy(resource.policy().toRecord(resource.id()).toBuilder()
-                        .setReplicationFactor(2))
+                .setResourcePolicy(
+                        resource.policy().toRecord(resource.id()).toBuilder().setReplicationFactor(2))
                 .build();
         decider.run((image, context) ->
                 Decision.of(CauseKind.RESOURCE_CHANGE, Decision.CONTROLLER, "It has two replicas", List.of(policy)));

@@ -1,10 +1,10 @@
 package io.muster.testkit.sim.run;
 
-import io.muster.log.v1.OwnershipMode;
 import static io.muster.testkit.sim.run.GroundTruth.SECOND;
 
 import io.muster.agent.core.port.CallbackKind;
 import io.muster.log.v1.FailurePolicy;
+import io.muster.log.v1.OwnershipMode;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.resource.Resource;
 import io.muster.testkit.invariant.FailureClass;
