@@ -103,13 +103,20 @@ final class Commands {
         var file = cluster.directory.resolve("output");
         for (String line : reads()) {
             Map<String, String> values = Map.of(
-                    "NAME", resource,
-                    "RESOURCE/NUMBER", resource + "/0",
-                    "ID", line.startsWith("operations ") ? operation : "1",
-                    "KEY", "moves.in.flight.max",
-                    "CONFIG", cluster.config(1).toString(),
-                    "FILE", file.toString(),
-                    "NEW_FILE", file.toString());
+                    "NAME",
+                    resource,
+                    "RESOURCE/NUMBER",
+                    resource + "/0",
+                    "ID",
+                    line.startsWith("operations ") ? operation : "1",
+                    "KEY",
+                    "moves.in.flight.max",
+                    "CONFIG",
+                    cluster.config(1).toString(),
+                    "FILE",
+                    file.toString(),
+                    "NEW_FILE",
+                    file.toString());
             List<String> words = Stream.of(line.split(" "))
                     .map(word -> values.getOrDefault(word, word))
                     .toList();

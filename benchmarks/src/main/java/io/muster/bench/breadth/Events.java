@@ -22,12 +22,14 @@ record Events(LocalMembers cluster, Timings timings) {
         });
         timings.event("from there until even", cluster::awaitEven);
         if (cluster.shape != Shape.JOBS) {
-            timings.event("a checkpoint of each partition", () -> cluster.members().stream()
-                    .flatMap(member -> member.owned().stream())
-                    .filter(Ownership::isValid)
-                    .map(ownership -> ownership.saveCheckpoint(new byte[16]))
-                    .toList()
-                    .forEach(Answers::await));
+            timings.event(
+                    "a checkpoint of each partition",
+                    () -> cluster.members().stream()
+                            .flatMap(member -> member.owned().stream())
+                            .filter(Ownership::isValid)
+                            .map(ownership -> ownership.saveCheckpoint(new byte[16]))
+                            .toList()
+                            .forEach(Answers::await));
         }
     }
 
@@ -69,7 +71,10 @@ record Events(LocalMembers cluster, Timings timings) {
         ofEach("resume", name -> admin.setPaused(name, false), cluster.size);
         switch (cluster.shape) {
             case RESOURCES, PARTITIONS -> {
-                ofEach("growth", name -> admin.growResource(name, 2 * cluster.spec().partitions()), 2 * cluster.size);
+                ofEach(
+                        "growth",
+                        name -> admin.growResource(name, 2 * cluster.spec().partitions()),
+                        2 * cluster.size);
                 ofEach("deletion", admin::deleteResource, 0);
                 ofEach("creation", name -> admin.ensureResource("new-" + name, cluster.spec()), cluster.size);
             }

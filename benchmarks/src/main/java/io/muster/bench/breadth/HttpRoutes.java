@@ -66,7 +66,8 @@ final class HttpRoutes {
 
     private static HttpResponse<String> get(LocalMembers cluster, String target)
             throws IOException, InterruptedException {
-        URI uri = URI.create("http://" + LocalMembers.HOST + ":" + cluster.member(1).httpPort() + target);
+        URI uri = URI.create(
+                "http://" + LocalMembers.HOST + ":" + cluster.member(1).httpPort() + target);
         HttpRequest request = HttpRequest.newBuilder(uri)
                 .header("Accept", target.equals("/") ? "text/html" : "*/*")
                 .timeout(LocalMembers.TIMEOUT)

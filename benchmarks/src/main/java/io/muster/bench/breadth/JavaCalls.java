@@ -31,8 +31,9 @@ final class JavaCalls {
                         () -> Answers.await((CompletionStage<?>) method.invoke(cluster.admin(), arguments)));
             }
         }
-        timings.read("`MusterClient.connect`", () -> MusterClient.connect(cluster.bootstrap())
-                .close());
+        timings.read(
+                "`MusterClient.connect`",
+                () -> MusterClient.connect(cluster.bootstrap()).close());
         Muster muster = cluster.member(1).muster();
         for (Method method : declared(Routes.class)) {
             Object[] arguments = arguments(method, cluster, method.getName().equals("member") ? 1 : 0);

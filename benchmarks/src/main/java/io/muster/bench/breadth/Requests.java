@@ -21,7 +21,9 @@ final class Requests {
         }
         for (FieldDescriptor field : type.getFields()) {
             boolean isBroker = BROKER_FIELDS.contains(field.getName()) && field.getJavaType() == JavaType.INT;
-            if (RESOURCE_FIELDS.contains(field.getName()) && field.getJavaType() == JavaType.STRING && !field.isRepeated()) {
+            if (RESOURCE_FIELDS.contains(field.getName())
+                    && field.getJavaType() == JavaType.STRING
+                    && !field.isRepeated()) {
                 request.setField(field, cluster.names.get(0));
             } else if (isBroker && field.isRepeated()) {
                 request.addRepeatedField(field, 1);

@@ -67,7 +67,8 @@ public final class ControlledShutdown {
             awaitLog(follower(topic), topic, ListOffsetsRequest.CONSUMER_REPLICA_ID);
         }
         Table.header(Table.format("Kafka, %,d leaderships", partitions * TOPICS), "ms");
-        Table.row("from SIGTERM until other nodes serve all", Table.format("%,.0f", (System.nanoTime() - beganNs) / 1e6));
+        Table.row(
+                "from SIGTERM until other nodes serve all", Table.format("%,.0f", (System.nanoTime() - beganNs) / 1e6));
     }
 
     private int follower(int topic) {

@@ -58,7 +58,11 @@ final class BalancePace {
     private long unpausedNs;
 
     /** The first two functions take the current time; see {@link io.muster.controller.liveness.FailureDetector#overloadNs}. */
-    BalancePace(LongFunction<Map<Integer, Long>> strainNs, LongFunction<OptionalLong> overloadNs, IntUnaryOperator settledLeaders, long nowNs) {
+    BalancePace(
+            LongFunction<Map<Integer, Long>> strainNs,
+            LongFunction<OptionalLong> overloadNs,
+            IntUnaryOperator settledLeaders,
+            long nowNs) {
         this.settledLeaders = settledLeaders;
         this.strainNs = strainNs;
         this.overloadNs = overloadNs;
@@ -102,7 +106,8 @@ final class BalancePace {
     boolean endQuickSteps(long nowNs) {
         steps.values().removeIf(step -> nowNs - step.beganNs() >= QUICK_STEP_NS);
         List<Integer> quick = steps.entrySet().stream()
-                .filter(step -> settledLeaders.applyAsInt(step.getKey()) >= step.getValue().leaders())
+                .filter(step -> settledLeaders.applyAsInt(step.getKey())
+                        >= step.getValue().leaders())
                 .map(Map.Entry::getKey)
                 .toList();
         for (int broker : quick) {

@@ -99,7 +99,9 @@ public final class ObservedStatus {
     /** The broker's leaderships that are no longer starting, as it has last reported them; 0 while any of its replicas fails. */
     public int settledLeaders(int broker) {
         BrokerReport report = reports.get(broker);
-        return report == null || report.conditions().hasFailing() ? 0 : report.pace().getSettledLeaders();
+        return report == null || report.conditions().hasFailing()
+                ? 0
+                : report.pace().getSettledLeaders();
     }
 
     public FailureTracker recentFailures() {

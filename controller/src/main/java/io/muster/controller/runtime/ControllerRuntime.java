@@ -491,7 +491,12 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
         liveness.deactivate("This node was re-elected in epoch " + newEpoch + ".");
         liveness.activate(newEpoch, image, nowNs);
         observed = ObservedStatus.begin(
-                liveness::view, () -> settings.now().liveness().leaseNs(), environment.wakeLoop(), departed, image, nowNs);
+                liveness::view,
+                () -> settings.now().liveness().leaseNs(),
+                environment.wakeLoop(),
+                departed,
+                image,
+                nowNs);
         strictReads.start(newEpoch, nowNs);
         epoch = newEpoch;
         environment.loop().execute(() -> loop.onLeading(newEpoch, image, nowNs));

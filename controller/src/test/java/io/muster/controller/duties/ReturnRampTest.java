@@ -89,9 +89,14 @@ class ReturnRampTest {
         image.work(broker.id).iterator().forEachRemaining((int slot) -> {
             PartitionState state = image.partitionAt(slot);
             if (!state.isReady(broker.id)) {
-                heartbeat.addBecameReadyBuilder().setResourceId(state.resource().id()).addPartitions(state.partition());
+                heartbeat
+                        .addBecameReadyBuilder()
+                        .setResourceId(state.resource().id())
+                        .addPartitions(state.partition());
             } else if (fails && broker.id == 3) {
-                heartbeat.getStatusBuilder().addReplicasBuilder()
+                heartbeat
+                        .getStatusBuilder()
+                        .addReplicasBuilder()
                         .setResourceId(state.resource().id())
                         .addPartitions(state.partition())
                         .setState(ReplicaStatus.State.FAILING);

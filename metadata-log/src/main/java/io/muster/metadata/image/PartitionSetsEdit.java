@@ -112,7 +112,9 @@ final class PartitionSetsEdit {
         if (state.resource().isPaused()) {
             return PAUSED_LEADERLESS;
         }
-        return state.partition() == 0 && !state.isHandingOver() && state.resource().hasOptionalProperty()
+        return state.partition() == 0
+                        && !state.isHandingOver()
+                        && state.resource().hasOptionalProperty()
                 ? MAYBE_DORMANT
                 : 0;
     }

@@ -114,7 +114,9 @@ public record Broker(
 
     /** Each entry is a record of its own, so it must not copy the others. */
     private static PersistentTreeMap<String, Long> shared(Map<String, Long> entries) {
-        return entries instanceof PersistentTreeMap<String, Long> tree ? tree : PersistentTreeMap.of(entries.entrySet());
+        return entries instanceof PersistentTreeMap<String, Long> tree
+                ? tree
+                : PersistentTreeMap.of(entries.entrySet());
     }
 
     /** Its relative capacity in hundredths of a share. */
