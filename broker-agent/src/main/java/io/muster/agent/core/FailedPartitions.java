@@ -17,8 +17,6 @@ import org.jspecify.annotations.Nullable;
  * show a restarted broker which of its failures are older than its version. Not thread-safe.
  */
 final class FailedPartitions {
-    private static final int MAX = 256;
-
     enum Kind {
         /** The replica cannot be prepared or follow its leader. */
         REPLICA,
@@ -53,21 +51,14 @@ final class FailedPartitions {
         }
     }
 
-    private final Map<PartitionKey, Failure> failures = new LinkedHashMap<>();
-    private final Map<Long, Integer> countByResource = new HashMap<>();
+    private final PartitionSample<Failure> failures = new PartitionSample<>();
 
     /** Returns null if there is no room. */
     @Nullable
     Failure add(Partition partition, Kind kind, String reason, long offset) {
-        Failure failure = failures.get(PartitionKey.of(partition));
+        Failure failure = failures.getOrAdd(partition, () -> new Failure(partition, offset));
         if (failure == null) {
-            int ofResource = countByResource.getOrDefault(partition.resourceId(), 0);
-            if (failures.size() == MAX || ofResource == RolloutGates.FAILURES_PER_RESOURCE_MAX) {
-                return null;
-            }
-            failure = new Failure(partition, offset);
-            failures.put(PartitionKey.of(partition), failure);
-            countByResource.put(partition.resourceId(), ofResource + 1);
+            return null;
         }
         // A successful prepare does not make up for a failed leadership.
         failure.kind = kind == Kind.REPLICA ? failure.kind : kind;
@@ -78,7 +69,7 @@ final class FailedPartitions {
 
     void judged(List<RolloutVerdict.Failure> verdicts, long nowNs) {
         for (RolloutVerdict.Failure verdict : verdicts) {
-            Failure failure = failures.get(new PartitionKey(verdict.getResourceId(), verdict.getPartition()));
+            Failure failure = failures.get(verdict);
             if (failure == null) {
                 continue;
             }
@@ -88,7 +79,7 @@ final class FailedPartitions {
                     verdict.getServedElsewhere() ? Math.min(failure.elsewhereSinceNs, nowNs) : Nanos.NEVER;
             failure.worksElsewhere |= RolloutGate.hasLasted(failure.elsewhereSinceNs, nowNs);
             if (verdict.getObsolete()) {
-                removeIf(failure::equals);
+                failures.remove(failure.partition);
             }
         }
     }
@@ -109,19 +100,15 @@ final class FailedPartitions {
     }
 
     void removeIf(Predicate<Failure> isOver) {
-        for (Failure failure : failures.values().stream().filter(isOver).toList()) {
-            failures.remove(PartitionKey.of(failure.partition));
-            countByResource.compute(
-                    failure.partition.resourceId(), (id, count) -> count == null || count == 1 ? null : count - 1);
-        }
+        failures.all().stream().filter(isOver).toList().forEach(failure -> failures.remove(failure.partition));
     }
 
     boolean contains(Partition partition) {
-        return !failures.isEmpty() && failures.containsKey(PartitionKey.of(partition));
+        return failures.get(partition) != null;
     }
 
     /** The oldest first. */
     Collection<Failure> all() {
-        return failures.values();
+        return failures.all();
     }
 }

@@ -16,8 +16,6 @@ import java.util.function.LongPredicate;
  * after it has left, because it tells the next restarted process the same. Not thread-safe.
  */
 final class PendingPartitions {
-    private static final int MAX = 256;
-
     private static final class Entry {
         private final Partition partition;
         private final long sinceNs;
@@ -38,21 +36,12 @@ final class PendingPartitions {
         }
     }
 
-    private final Map<PartitionKey, Entry> entries = new LinkedHashMap<>();
-    private final Map<Long, Integer> countByResource = new HashMap<>();
+    private final PartitionSample<Entry> entries = new PartitionSample<>();
 
     /** The replica has taken a step. */
     void update(LocalReplica replica, boolean isPending, long offset, long nowNs) {
-        if (!isPending && entries.isEmpty()) {
-            return;
-        }
         Partition partition = replica.partition();
-        Entry entry = entries.get(PartitionKey.of(partition));
-        if (entry == null && isPending && entries.size() < MAX && !isFull(partition.resourceId())) {
-            entry = new Entry(partition, nowNs, offset);
-            entries.put(PartitionKey.of(partition), entry);
-            countByResource.merge(partition.resourceId(), 1, Integer::sum);
-        }
+        Entry entry = isPending ? entries.getOrAdd(partition, () -> new Entry(partition, nowNs, offset)) : entries.get(partition);
         if (entry == null) {
             return;
         }
@@ -60,52 +49,43 @@ final class PendingPartitions {
         entry.wasLeader |= replica.target().leads();
         boolean isEvidence = entry.wasLeader && RolloutGate.hasLasted(entry.sinceNs, nowNs);
         if (replica.phase() == ReplicaPhase.LEADING || !(isPending || isEvidence)) {
-            remove(entry);
+            entries.remove(entry.partition);
         }
-    }
-
-    private boolean isFull(long resourceId) {
-        return countByResource.getOrDefault(resourceId, 0) == RolloutGates.FAILURES_PER_RESOURCE_MAX;
-    }
-
-    private void remove(Entry entry) {
-        entries.remove(PartitionKey.of(entry.partition));
-        countByResource.computeIfPresent(entry.partition.resourceId(), (id, count) -> count == 1 ? null : count - 1);
     }
 
     void judged(List<RolloutVerdict.Failure> verdicts) {
         for (RolloutVerdict.Failure verdict : verdicts) {
-            Entry entry = entries.get(new PartitionKey(verdict.getResourceId(), verdict.getPartition()));
+            Entry entry = entries.get(verdict);
             if (entry == null) {
                 continue;
             }
             entry.wasUnserved |= verdict.getFailedBefore();
             entry.isServedElsewhere |= verdict.getServedElsewhere();
             if (!entry.isPending && (entry.isServedElsewhere || verdict.getObsolete())) {
-                remove(entry);
+                entries.remove(entry.partition);
             }
         }
     }
 
     /** True if the partition was not served before this restart, and no other broker serves it. A full sample stands for its resource. */
     boolean isExcused(Partition partition) {
-        Entry own = entries.get(PartitionKey.of(partition));
+        Entry own = entries.get(partition);
         if (own != null) {
             return own.isExcused();
         }
-        return isFull(partition.resourceId())
-                && entries.values().stream()
+        return entries.isFull(partition.resourceId())
+                && entries.all().stream()
                         .filter(entry -> entry.partition.resourceId() == partition.resourceId())
                         .allMatch(Entry::isExcused);
     }
 
     boolean isEmpty() {
-        return entries.isEmpty();
+        return entries.all().isEmpty();
     }
 
     /** @param isAwaited by resource id, whether the gate may still wait for its calls */
     List<FailedPartition> report(LongPredicate isAwaited, long nowNs) {
-        return entries.values().stream()
+        return entries.all().stream()
                 .filter(entry -> RolloutGate.hasLasted(entry.sinceNs, nowNs))
                 .map(entry -> FailedPartition.newBuilder()
                         .setResourceId(entry.partition.resourceId())

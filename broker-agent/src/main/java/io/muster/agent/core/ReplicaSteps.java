@@ -133,7 +133,7 @@ final class ReplicaSteps {
         deadlines.returned(replica, call, result);
         outcomes.returned(replica, call, result == CallResult.CANCELLED ? null : failure, nowNs);
         if (call.kind() == CallbackKind.LEAD && result == CallResult.SUCCEEDED) {
-            reports.vitals().neverServed().served(replica.partition().resourceId());
+            reports.vitals().failures().served(replica.partition().resourceId());
             reports.entries().led(Objects.requireNonNull(call.ownership()));
         }
         boolean othersWaited = call.kind() == CallbackKind.LEAD && leadAdmission.ended(replica);

@@ -112,9 +112,9 @@ final class Reports {
         ReplicaTarget target = replica.target();
         if (failsToLead(replica) || (target.leads() && replica.failsToPrepare())) {
             boolean isTimeout = deadlines.overdue(replica) != null;
-            vitals.neverServed().failed(replica, failedLead(replica).getReason(), isTimeout, nowNs);
+            vitals.failures().leadFailed(replica, failedLead(replica).getReason(), isTimeout, nowNs);
         } else if (target.membership() == ReplicaTarget.Membership.ADDING && replica.failsToPrepare()) {
-            vitals.neverServed().moveFailed(replica.partition().resourceId(), nowNs);
+            vitals.failures().moveFailed(replica.partition().resourceId(), nowNs);
         }
     }
 

@@ -1,5 +1,7 @@
 package io.muster.agent.core;
 
+import io.muster.rpc.v1.NeverServed.Stage;
+import io.muster.rpc.v1.NeverServed;
 import io.muster.agent.Partition;
 import io.muster.agent.core.FailedPartitions.Failure;
 import io.muster.agent.core.FailedPartitions.Kind;
@@ -56,8 +58,7 @@ final class RolloutGate {
     private final Map<Partition, LocalReplica> replicas;
     private final ElectionEntries entries;
     private final FailingJobs jobs;
-    private final RetrySchedule schedule;
-    private final NeverServedResources neverServed;
+    private final FailureRecords records;
     private final FailedPartitions failures = new FailedPartitions();
     private final PendingPartitions pending = new PendingPartitions();
     /** By resource id. */
@@ -91,10 +92,8 @@ final class RolloutGate {
             Map<Partition, LocalReplica> replicas,
             ElectionEntries entries,
             FailingJobs jobs,
-            RetrySchedule schedule,
-            NeverServedResources neverServed) {
-        this.schedule = schedule;
-        this.neverServed = neverServed;
+            FailureRecords records) {
+        this.records = records;
         this.me = settings.nodeId();
         this.workload = settings.workload();
         this.replicas = replicas;
@@ -137,7 +136,7 @@ final class RolloutGate {
         }
         return trials.computeIfAbsent(partition.resourceId(), unused -> {
             newestTrialNs = nowNs;
-            return new ResourceTrial(partition.resourceId(), schedule, neverServed);
+            return new ResourceTrial();
         });
     }
 
@@ -183,7 +182,11 @@ final class RolloutGate {
         Failure failure = failures.add(partition, kind, ApplicationText.line(reason), offset);
         ResourceTrial trial = openTrial(partition, nowNs);
         if (trial != null) {
-            trial.failed(replica, kind, failure == null || !failure.failedBefore || failure.worksElsewhere, nowNs);
+            trial.failed(replica);
+            boolean failsEverywhere = failure != null && failure.failedBefore && !failure.worksElsewhere;
+            if (!failsEverywhere) {
+                records.of(partition).trialFailed(replica, kind, nowNs);
+            }
         }
     }
 
@@ -191,7 +194,8 @@ final class RolloutGate {
     void blockedByRelease(LocalReplica replica, long nowNs) {
         ResourceTrial trial = trials.get(replica.partition().resourceId());
         if (trial != null) {
-            trial.failed(replica, Kind.TIMEOUT, true, nowNs);
+            trial.failed(replica);
+            records.of(replica.partition()).trialFailed(replica, Kind.TIMEOUT, nowNs);
         }
     }
 
@@ -217,9 +221,13 @@ final class RolloutGate {
         boolean hasNoEvidence =
                 failures.all().isEmpty() && pending.isEmpty() && evidence.equals(RolloutEvidence.getDefaultInstance());
         boolean isAtRest = hasPassed() && hasNoEvidence && !jobs.hasChanges();
-        if (nowNs < checkAtNs || self == null || isAtRest) {
-            return;
+        if (nowNs >= checkAtNs && self != null && !isAtRest) {
+            check(image, self, nowNs);
         }
+        records.retain(trials::containsKey);
+    }
+
+    private void check(MetadataImage image, Broker self, long nowNs) {
         checkAtNs = nowNs + CHECK_INTERVAL_NS;
         followJobs(nowNs);
         failures.removeRecovered(replicas, this::isWorking, nowNs);
@@ -266,11 +274,10 @@ final class RolloutGate {
         Map<Long, List<Failure>> byResource = new LinkedHashMap<>();
         for (Failure failure : failures.all()) {
             long id = failure.partition.resourceId();
-            ResourceTrial trial = trials.get(id);
-            if (trial != null) {
+            if (trials.containsKey(id)) {
                 byResource.computeIfAbsent(id, unused -> new ArrayList<>()).add(failure);
                 if (failure.worksElsewhere) {
-                    trial.worksElsewhere(failure, offset, nowNs);
+                    records.of(failure.partition).workedElsewhere(offset, failure.kind == Kind.TIMEOUT, nowNs);
                 }
             }
         }
@@ -296,13 +303,16 @@ final class RolloutGate {
     }
 
     private boolean holds(Failure failure) {
-        ResourceTrial trial = trialOf(failure);
-        boolean mayYetPass = wasOpen && status.getState() == State.PROVISIONAL && trial.isWorking();
+        boolean mayYetPass = wasOpen && status.getState() == State.PROVISIONAL && trialOf(failure).isWorking();
         if (!isJudged(failure) || mayYetPass) {
             return false;
         }
         // An outage may have ended since the failure, so an open gate waits for the retry.
-        return workedBefore(failure) || (failure.worksElsewhere && (!wasOpen || trial.hasFailedAgain()));
+        return workedBefore(failure) || (failure.worksElsewhere && (!wasOpen || hasFailedAgain(failure)));
+    }
+
+    private boolean hasFailedAgain(Failure failure) {
+        return records.of(failure.partition).hasFailedTrialAgain();
     }
 
     private boolean isJudged(Failure failure) {
@@ -357,7 +367,7 @@ final class RolloutGate {
 
     private RolloutStatus failedBy(List<Failure> holding) {
         Optional<Failure> again = holding.stream()
-                .filter(failure -> trialOf(failure).hasFailedAgain())
+                .filter(this::hasFailedAgain)
                 .findFirst();
         Failure shown = again.orElse(holding.get(0));
         return RolloutStatus.newBuilder()
@@ -393,7 +403,7 @@ final class RolloutGate {
     }
 
     private RolloutEvidence evidence(Map<Long, List<Failure>> retried, long nowNs) {
-        List<FailedPartition> lasting = pending.report(id -> !wasOpen && isOnTrial(id), nowNs);
+        List<FailedPartition> lasting = pending.report(id -> !wasOpen && trials.containsKey(id), nowNs);
         if (failures.all().isEmpty() && lasting.isEmpty()) {
             return RolloutEvidence.getDefaultInstance();
         }
@@ -407,14 +417,22 @@ final class RolloutGate {
                     .setSuspect(trials.containsKey(failure.partition.resourceId())
                             && (workedBefore(failure) || failure.worksElsewhere)));
         }
-        retried.values()
-                .forEach(ofResource ->
-                        trialOf(ofResource.get(0)).retry(ofResource, nowNs).ifPresent(report::addRetries));
+        retried.values().forEach(ofResource -> retry(ofResource, nowNs).ifPresent(report::addRetries));
         return report.build();
     }
 
-    boolean isOnTrial(long resourceId) {
-        return trials.containsKey(resourceId);
+    /** Asks for a leadership after these failures of one resource, and then keeps balance from taking it away before the window is over. */
+    private Optional<NeverServed> retry(List<Failure> ofResource, long nowNs) {
+        Failure first = ofResource.get(0);
+        if (!trialOf(first).isWorking() && !records.of(first.partition).gateWantsRetry(nowNs)) {
+            return Optional.empty();
+        }
+        NeverServed.Builder retry = NeverServed.newBuilder()
+                .setResourceId(first.partition.resourceId())
+                .setStage(hasFailedAgain(first) ? Stage.FAILED_AGAIN : Stage.SERVED_ELSEWHERE)
+                .setWantsRetry(true);
+        ofResource.forEach(failure -> retry.putFailedEpochs(failure.partition.number(), failure.sinceOffset));
+        return Optional.of(retry.build());
     }
 
     private boolean hasPassed() {

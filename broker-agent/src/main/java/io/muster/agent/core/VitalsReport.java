@@ -31,8 +31,7 @@ final class VitalsReport {
     private final Deque<Long> overlapsNs = new ArrayDeque<>();
     private final Deque<Long> giveUpsNs = new ArrayDeque<>();
     private final FailingJobs jobs = new FailingJobs();
-    private final RetrySchedule retries = new RetrySchedule();
-    private final NeverServedResources neverServed;
+    private final FailureRecords failures;
     private final RolloutGate rollout;
     private RolloutEvidence sentEvidence = RolloutEvidence.getDefaultInstance();
     private ControllerFailures ofController = ControllerFailures.getDefaultInstance();
@@ -44,16 +43,16 @@ final class VitalsReport {
 
     /** @param replicas the live table */
     VitalsReport(AgentSettings settings, Map<Partition, LocalReplica> replicas, ElectionEntries entries) {
-        this.neverServed = new NeverServedResources(settings, retries);
-        this.rollout = new RolloutGate(settings, replicas, entries, jobs, retries, neverServed);
+        this.failures = new FailureRecords(settings);
+        this.rollout = new RolloutGate(settings, replicas, entries, jobs, failures);
     }
 
     RolloutGate rollout() {
         return rollout;
     }
 
-    NeverServedResources neverServed() {
-        return neverServed;
+    FailureRecords failures() {
+        return failures;
     }
 
     void lapsed(long nowNs) {
@@ -106,8 +105,8 @@ final class VitalsReport {
     }
 
     /** Keeps them for the first update of the next session. */
-    void carry(ControllerFailures failures) {
-        ofController = failures;
+    void carry(ControllerFailures carried) {
+        ofController = carried;
     }
 
     void repeatAll() {
@@ -116,13 +115,12 @@ final class VitalsReport {
     }
 
     void fill(StatusUpdate.Builder update, long nowNs) {
-        retries.retain(id -> neverServed.isRetried(id) || rollout.isOnTrial(id));
         BrokerVitals vitals = jobs.addTo(CapabilityFlags.addTo(space.toBuilder()))
                 .setRecentLapses(countSince(lapsesNs, nowNs - LAPSE_WINDOW_NS))
                 .setLongestRenewalGapMs(longestGapMs(nowNs))
                 .setRecentOverlaps(countSince(overlapsNs, nowNs - OVERLAP_WINDOW_NS))
                 .setRecentGiveUps(countSince(giveUpsNs, nowNs - GIVE_UP_WINDOW_NS))
-                .addAllNeverServed(neverServed.report(nowNs))
+                .addAllNeverServed(failures.report(nowNs))
                 .setRollout(rollout.status())
                 .setLastGiveUp(giveUpsNs.isEmpty() ? "" : lastGiveUp)
                 .build();

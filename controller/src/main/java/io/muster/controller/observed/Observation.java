@@ -181,27 +181,7 @@ public final class Observation implements Evidence {
 
     /** The controller's answer to {@link #neverServed} and to the broker's rollout gate, as fields of a renewal. */
     public LeaseRenewal verdicts(int id) {
-        LeaseRenewal.Builder answer = LeaseRenewal.newBuilder();
-        image.broker(id)
-                .filter(registered -> broker(id).isHeard())
-                .ifPresent(registered -> answer.setRollout(source.rollouts().judge(this, registered)));
-        for (NeverServed resource : neverServed(id)) {
-            long resourceId = resource.getResourceId();
-            if (image.resource(resourceId).isEmpty()) {
-                answer.addDeletedResources(resourceId);
-            } else if (resource.getFailedEpochsMap().entrySet().stream()
-                    .anyMatch(failed -> image.partition(resourceId, failed.getKey())
-                            .filter(state -> state.leader() != id && state.leaderEpoch() > failed.getValue())
-                            .filter(state -> service(state) == Service.SERVED)
-                            .isPresent())) {
-                if (Candidacies.isElection(image, image.resource(resourceId).orElseThrow())) {
-                    answer.addDeletedResources(resourceId); // there is no retry, so the broker forgets the failure
-                } else {
-                    answer.addServedElsewhere(resourceId);
-                }
-            }
-        }
-        return answer.build();
+        return source.rollouts().verdicts(this, id);
     }
 
     public boolean isUp(Broker broker) {

@@ -1,5 +1,9 @@
 package io.muster.controller.observed;
 
+import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import io.muster.rpc.v1.NeverServed;
+import io.muster.rpc.v1.LeaseRenewal;
 import io.muster.client.status.RolloutGates;
 import io.muster.controller.placement.BrokerUse;
 import io.muster.controller.placement.Candidacies;
@@ -17,15 +21,22 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * Tells a broker's rollout gate what only the controller knows: whether the cluster kept running during its restart, and how its failed
- * and pending partitions fare in other processes. A partition counts as having worked unless one of them reported the same.
- * Thread-safe.
+ * Tells a broker's readiness and its rollout gate what only the controller knows: whether the cluster kept running during its restart, and how its
+ * failed and pending partitions fare in other processes. A partition counts as having worked unless one of them reported the same.
+ *
+ * <p>The judge keeps the last report of each replaced process. A failover loses them, except that of the controller's own broker, which the other
+ * brokers carry to the next controller. Thread-safe.
  */
 public final class RolloutJudge {
     private final long termOffset;
     private final Map<Integer, BrokerReport> reports;
     /** The last report of each broker's previous process, if that ran in this term or on the last controller's node. */
     private final Map<Integer, RolloutReport> predecessors = new ConcurrentHashMap<>();
+
+    /** The last result of {@link #failuresOf}, which every renewal of every session asks for. */
+    private volatile @Nullable Carried carried;
+
+    private record Carried(RolloutEvidence evidence, ControllerFailures failures) {}
 
     /** @param reports a live view, by broker id */
     RolloutJudge(long termOffset, Map<Integer, BrokerReport> reports) {
@@ -41,27 +52,65 @@ public final class RolloutJudge {
     public ControllerFailures failuresOf(int broker) {
         BrokerReport report = reports.get(broker);
         RolloutEvidence evidence = (report == null ? RolloutReport.NONE : report.rollout()).evidence();
-        return ControllerFailures.newBuilder()
-                .setBrokerId(broker)
-                .addAllFailures(evidence.getFailuresList())
-                .addAllPending(evidence.getPendingList())
-                .build();
+        Carried last = carried;
+        if (last == null || last.evidence() != evidence || last.failures().getBrokerId() != broker) {
+            last = new Carried(
+                    evidence,
+                    ControllerFailures.newBuilder()
+                            .setBrokerId(broker)
+                            .addAllFailures(evidence.getFailuresList())
+                            .addAllPending(evidence.getPendingList())
+                            .build());
+            carried = last;
+        }
+        return last.failures();
     }
 
     /** Takes over what an earlier controller knew of its own broker. */
-    public void inherit(ControllerFailures carried) {
+    public void inherit(ControllerFailures failures) {
         RolloutEvidence evidence = RolloutEvidence.newBuilder()
-                .addAllFailures(carried.getFailuresList())
-                .addAllPending(carried.getPendingList())
+                .addAllFailures(failures.getFailuresList())
+                .addAllPending(failures.getPendingList())
                 .build();
-        predecessors.computeIfAbsent(carried.getBrokerId(), unused -> RolloutReport.of(evidence, 0));
+        predecessors.computeIfAbsent(failures.getBrokerId(), unused -> RolloutReport.of(evidence, 0));
     }
 
     void forget(int broker) {
         predecessors.remove(broker);
     }
 
-    RolloutVerdict judge(Observation observation, Broker broker) {
+    /** The answers for readiness and for the gate, as fields of a renewal. */
+    LeaseRenewal verdicts(Observation observation, int broker) {
+        LeaseRenewal.Builder answer = LeaseRenewal.newBuilder();
+        MetadataImage image = observation.image();
+        image.broker(broker)
+                .filter(registered -> observation.broker(broker).isHeard())
+                .ifPresent(registered -> answer.setRollout(judge(observation, registered)));
+        for (NeverServed failed : observation.neverServed(broker)) {
+            long id = failed.getResourceId();
+            Optional<PartitionState> served = failed.getFailedEpochsMap().entrySet().stream()
+                    .flatMap(epoch -> image.partition(id, epoch.getKey()).filter(state -> state.leaderEpoch() > epoch.getValue()).stream())
+                    .filter(state -> isServedByAnother(observation, broker, state))
+                    .findFirst();
+            if (image.resource(id).isEmpty() || served.filter(state -> isNeverRetried(image, state)).isPresent()) {
+                answer.addDeletedResources(id);
+            } else if (served.isPresent()) {
+                answer.addServedElsewhere(id);
+            }
+        }
+        return answer.build();
+    }
+
+    private static boolean isServedByAnother(Observation observation, int broker, PartitionState state) {
+        return state.leader() != broker && observation.service(state) == Service.SERVED;
+    }
+
+    /** An election is not taken from its owner for a retry, so the broker could never clear the failure, and is told to forget it. */
+    private static boolean isNeverRetried(MetadataImage image, PartitionState state) {
+        return Candidacies.isElection(image, state.resource());
+    }
+
+    private RolloutVerdict judge(Observation observation, Broker broker) {
         long stopOffset =
                 predecessors.getOrDefault(broker.id(), RolloutReport.NONE).runningOffset();
         RolloutVerdict.Builder verdict = RolloutVerdict.newBuilder()
@@ -114,12 +163,10 @@ public final class RolloutJudge {
         if (state == null || state.resource().isPaused()) {
             return verdict.setObsolete(true);
         }
-        boolean isServedElsewhere = state.leader() != broker
-                && observation.service(state) == Service.SERVED
+        boolean isServedElsewhere = isServedByAnother(observation, broker, state)
                 && !observation.jobs().isFailing(state) // its new owner may not have run it yet
                 && !observation.broker(state.leader()).report().rollout().lists(failure);
-        // An election is not taken from its owner for a retry, so the broker could never clear the failure.
-        return isServedElsewhere && Candidacies.isElection(image, state.resource())
+        return isServedElsewhere && isNeverRetried(image, state)
                 ? verdict.setObsolete(true)
                 : verdict.setServedElsewhere(isServedElsewhere);
     }
