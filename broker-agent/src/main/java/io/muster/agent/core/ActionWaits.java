@@ -16,62 +16,70 @@ import java.util.function.Supplier;
 /**
  * Lets {@code release} follow the guarded actions of a planned hand-over, because it may close what they use. Balancing waits up to the
  * action limit. A stop, a drain or the end of the quorum waits only briefly, because {@code release} may be what ends a long action. So does balancing,
- * once it has seen that. Not thread-safe.
+ * once it has seen that.
  *
- * <p>The image does not say why a partition was revoked, so a hand-over with running actions asks the controller with a heartbeat at once.
- * The heartbeats also say when the actions have ended, which ends the turn of an offer as far as {@link ReleasePace} allows.
+ * <p>The image does not say why a partition was revoked, so a hand-over with running actions asks the controller with a heartbeat at once. A wait
+ * lasts as long as its ownership, so a restart has none, and a new controller is asked again. Not thread-safe.
  */
 final class ActionWaits {
     private static final long SHORT_WAIT_NS = 500_000_000L;
     /** A lease can expire without a step of the replica. */
     private static final long RECHECK_NS = 100_000_000L;
 
-    private static final int REPORTED_MAX = 1_000;
+
+    /** The wait of one release. */
+    private static final class Wait {
+        private final long sinceNs;
+        private long endedNs = Nanos.NEVER;
+
+        /** The controller has confirmed it as one of balancing. A later stop or drain leaves its release the whole timeout. */
+        private boolean isForBalance;
+
+        Wait(long sinceNs) {
+            this.sinceNs = sinceNs;
+        }
+
+        boolean hasEnded() {
+            return endedNs != Nanos.NEVER;
+        }
+    }
 
     private final Leaving leaving;
     private final OptionalMoves optional;
-    private final Supplier<HandOverLimits> limits;
-    private final ReleasePace pace = new ReleasePace();
-    /** Since when each release has been waiting. */
-    private final Map<LocalReplica, Long> waiting = new LinkedHashMap<>();
-    /** The lengths of the waits that have ended. */
-    private final Map<LocalReplica, Long> waited = new HashMap<>();
-    /** The waits that the controller has confirmed as those of balancing. A later stop or drain leaves their releases the whole timeout. */
-    private final Set<LocalReplica> awaitedForBalance = new HashSet<>();
+    private final Map<LocalReplica, Wait> waits = new LinkedHashMap<>();
 
-    private final Map<LocalReplica, ReleaseProgress> progress = new LinkedHashMap<>();
     /** When a wait for balance has expired, until the actions have ended. */
     private final Map<LocalReplica, Long> expiredNs = new HashMap<>();
     /** The ids of the resources whose actions outlasted the last such wait, and ended as soon as {@code release} was called. */
     private final Set<Long> endedByRelease = new HashSet<>();
 
-    private boolean hasUnsent;
+    private boolean hasQuestion;
     private long sentNs;
     private long nextNs = Nanos.NEVER;
 
-    ActionWaits(Leaving leaving, OptionalMoves optional, Supplier<HandOverLimits> limits) {
-        this.limits = limits;
+    ActionWaits(Leaving leaving, OptionalMoves optional) {
         this.leaving = leaving;
         this.optional = optional;
     }
 
     /** For a replica whose next call is {@code release}. Once this has returned false, it does so until the ownership has ended. */
     boolean delaysRelease(LocalReplica replica, long nowNs) {
-        long sinceNs = waiting.getOrDefault(replica, nowNs);
-        long untilNs = waited.containsKey(replica) ? Long.MIN_VALUE : waitsUntilNs(replica, sinceNs);
+        Wait wait = waits.get(replica);
+        if (wait != null && wait.hasEnded()) {
+            return false;
+        }
+        boolean isNew = wait == null;
+        long untilNs = waitsUntilNs(replica, wait == null ? nowNs : wait.sinceNs);
         if (nowNs < untilNs) {
-            boolean isNew = waiting.put(replica, sinceNs) == null;
-            if (optional.isListed(replica.partition())) {
-                awaitedForBalance.add(replica);
-            }
+            waits.computeIfAbsent(replica, unused -> new Wait(nowNs)).isForBalance |= optional.isListed(replica.partition());
             nextNs = Math.min(nextNs, Math.min(untilNs, nowNs + RECHECK_NS));
             boolean isUnknown =
                     !leaving.isAsked() && !optional.covers(grantOf(replica).revokeOffset());
-            hasUnsent |= isUnknown && (isNew || nowNs - sentNs >= RECHECK_NS);
+            hasQuestion |= isUnknown && (isNew || nowNs - sentNs >= RECHECK_NS);
             return true;
         }
-        if (waiting.remove(replica) != null) {
-            waited.put(replica, nowNs - sinceNs);
+        if (wait != null) {
+            wait.endedNs = nowNs;
             if (untilNs != Long.MIN_VALUE && mayBeBalancing(replica)) {
                 expiredNs.put(replica, nowNs);
             }
@@ -113,27 +121,30 @@ final class ActionWaits {
     }
 
     /** True unless the controller has only ever treated the hand-over as required. */
-    private boolean beganAsBalancing(LocalReplica replica) {
-        return mayBeBalancing(replica) || awaitedForBalance.contains(replica);
+    boolean beganAsBalancing(LocalReplica replica) {
+        Wait wait = waits.get(replica);
+        return mayBeBalancing(replica) || (wait != null && wait.isForBalance);
+    }
+
+    /** True if the release is waiting for actions, or has done so. */
+    boolean hasWaited(LocalReplica replica) {
+        return waits.containsKey(replica);
     }
 
     /** By how much the wait postpones the release timeout. The controller enforces that of a required, token-fenced hand-over itself. */
     long creditNs(LocalReplica replica, long nowNs) {
-        return replica.target().isTokenFenced() && !beganAsBalancing(replica)
+        Wait wait = waits.get(replica);
+        return wait == null || (replica.target().isTokenFenced() && !beganAsBalancing(replica))
                 ? 0
-                : waited.getOrDefault(replica, nowNs - waiting.getOrDefault(replica, nowNs));
+                : Math.min(wait.endedNs, nowNs) - wait.sinceNs;
     }
 
     /** The replica has taken a step. */
     void update(LocalReplica replica, long nowNs) {
         Grant grant = replica.grant();
-        if (grant != null && replica.target().releases()) {
-            updateProgress(replica, grant);
-        }
         if (!expiredNs.isEmpty() && (grant == null || grant.isDrained())) {
             noteEndOfActions(replica, nowNs);
         }
-        pace.update(replica, !progress.isEmpty() && progress.containsKey(replica), nowNs);
     }
 
     private void noteEndOfActions(LocalReplica replica, long nowNs) {
@@ -145,35 +156,15 @@ final class ActionWaits {
         }
     }
 
-    private void updateProgress(LocalReplica replica, Grant grant) {
-        boolean hasWaited = waiting.containsKey(replica) || waited.containsKey(replica);
-        if ((hasWaited || grant.isDrained())
-                && grant.ownership().isInPlannedHandOver()
-                && beganAsBalancing(replica)
-                && (progress.size() < REPORTED_MAX || progress.containsKey(replica))) {
-            ReleaseProgress now = ReleaseProgress.newBuilder()
-                    .setResourceId(replica.partition().resourceId())
-                    .setPartition(replica.partition().number())
-                    .setLeaderEpoch(replica.target().leaderEpoch())
-                    .setAwaitedActions(hasWaited)
-                    .setActionsEnded(grant.isDrained())
-                    .build();
-            hasUnsent |= !now.equals(progress.put(replica, now));
-        }
-    }
-
     /** The ownership of the replica has ended. */
     void forget(LocalReplica replica) {
-        waiting.remove(replica);
-        waited.remove(replica);
-        awaitedForBalance.remove(replica);
-        progress.remove(replica);
+        waits.remove(replica);
     }
 
     /** The replicas whose release waits; each has a step to take now. */
     List<LocalReplica> takeWaiting() {
         nextNs = Nanos.NEVER;
-        return List.copyOf(waiting.keySet());
+        return waits.entrySet().stream().filter(each -> !each.getValue().hasEnded()).map(Map.Entry::getKey).toList();
     }
 
     /** When {@link #takeWaiting} is due; {@link Nanos#NEVER} for never. */
@@ -181,16 +172,13 @@ final class ActionWaits {
         return nextNs;
     }
 
-    boolean hasUnsent() {
-        return hasUnsent;
+    /** True if a hand-over waits to learn its cause from the answer to a heartbeat. */
+    boolean hasQuestion() {
+        return hasQuestion;
     }
 
-    void fill(Heartbeat.Builder heartbeat, long nowNs) {
-        hasUnsent = false;
+    void heartbeatSent(long nowNs) {
+        hasQuestion = false;
         sentNs = nowNs;
-        progress.keySet().removeIf(replica -> !beganAsBalancing(replica));
-        progress.forEach((replica, report) -> heartbeat.addReleaseProgress(report.toBuilder()
-                .setEndsTurn(report.getActionsEnded()
-                        && pace.hasRoom(report.getResourceId(), limits.get().release(replica.target())))));
     }
 }

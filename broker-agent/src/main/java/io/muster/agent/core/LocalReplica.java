@@ -44,7 +44,7 @@ final class LocalReplica {
     private @Nullable LocalCopy copy;
 
     /** Null while the replica is steady. */
-    private StatusReports.@Nullable Entry status;
+    private @Nullable ReplicaStatus status;
 
     LocalReplica(Partition partition) {
         this.partition = partition;
@@ -394,11 +394,11 @@ final class LocalReplica {
         return partition;
     }
 
-    StatusReports.@Nullable Entry status() {
+    @Nullable ReplicaStatus status() {
         return status;
     }
 
-    void status(StatusReports.@Nullable Entry entry) {
+    void status(@Nullable ReplicaStatus entry) {
         status = entry;
     }
 

@@ -48,6 +48,7 @@ final class ReleaseTimeouts {
             new TreeSet<>(Comparator.comparingLong(Timer::dueNs).thenComparingLong(Timer::number));
     private final OptionalMoves optional = new OptionalMoves();
     private final ActionWaits waits;
+    private final ReleaseReports reports;
     private final Supplier<HandOverLimits> limits;
     private long count;
 
@@ -56,7 +57,12 @@ final class ReleaseTimeouts {
         this.leaving = leaving;
         this.isSaving = isSaving;
         this.limits = limits;
-        this.waits = new ActionWaits(leaving, optional, limits);
+        this.waits = new ActionWaits(leaving, optional);
+        this.reports = new ReleaseReports(waits, limits);
+    }
+
+    ReleaseReports reports() {
+        return reports;
     }
 
     ActionWaits waits() {
@@ -99,6 +105,7 @@ final class ReleaseTimeouts {
     /** The ownership of the replica has ended. */
     void stop(LocalReplica replica) {
         waits.forget(replica);
+        reports.forget(replica);
         cancel(replica);
     }
 

@@ -86,7 +86,7 @@ final class ReplicaSteps {
         this.waits = ownerships.timeouts().waits();
         this.reports = new Reports(
                 deadlines,
-                waits,
+                ownerships.timeouts().reports(),
                 new HandOverConsent(clock::getAsLong, outputs.canDelayActions(), ownerships::limits),
                 new StartingLeads(settings, outputs::isQueued),
                 new EntryReports(settings, outputs.entries()),
@@ -285,6 +285,7 @@ final class ReplicaSteps {
         }
         replicated.schedule(replica, nowNs);
         deadlines.update(replica, nowNs);
+        waits.update(replica, nowNs);
         reports.update(replica, standing, nowNs);
         inventory.update(replica);
         retries.update(replica);

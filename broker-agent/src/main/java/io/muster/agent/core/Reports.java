@@ -40,20 +40,20 @@ final class Reports {
     private final LossReports losses = new LossReports();
     private final CallDeadlines deadlines;
 
-    private final ActionWaits waits;
+    private final ReleaseReports handOvers;
     private final HandOverConsent consent;
     private final StartingLeads starting;
     private final EntryReports entries;
 
     Reports(
             CallDeadlines deadlines,
-            ActionWaits waits,
+            ReleaseReports handOvers,
             HandOverConsent consent,
             StartingLeads starting,
             EntryReports entries,
             VitalsReport vitals) {
         this.entries = entries;
-        this.waits = waits;
+        this.handOvers = handOvers;
         this.vitals = vitals;
         this.deadlines = deadlines;
         this.consent = consent;
@@ -104,7 +104,7 @@ final class Reports {
         losses.update(replica);
         status.update(replica, standing, nowNs);
         starting.update(replica, nowNs);
-        waits.update(replica, nowNs);
+        handOvers.update(replica, nowNs);
         consent.update(replica);
     }
 
@@ -194,7 +194,7 @@ final class Reports {
                 || losses.hasUnsent()
                 || entries.hasUnsent()
                 || replication.hasUnsent()
-                || waits.hasUnsent()
+                || handOvers.hasUnsent()
                 || consent.hasUnsent()
                 || starting.hasNewRoom()
                 || status.hasBacklog();
@@ -238,7 +238,7 @@ final class Reports {
             heartbeat.addLed(lead(replica));
         }
         heartbeat.setSucceededLate(deadlines.takeLateSuccess());
-        waits.fill(heartbeat, nowNs);
+        handOvers.fill(heartbeat, nowNs);
         consent.fill(heartbeat);
         losses.fill(heartbeat);
         entries.fill(heartbeat, nowNs);

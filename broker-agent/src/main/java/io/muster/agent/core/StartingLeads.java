@@ -76,7 +76,7 @@ final class StartingLeads {
                 oldest.hasNext(); ) {
             Map.Entry<LocalReplica, Long> entry = oldest.next();
             Callback call = entry.getKey().call();
-            if (nowNs - entry.getValue() < StatusReports.STUCK_AFTER_NS || (call != null && isQueued.test(call))) {
+            if (nowNs - entry.getValue() < ReplicaStatus.STUCK_AFTER_NS || (call != null && isQueued.test(call))) {
                 break;
             }
             stuck.add(entry.getKey());

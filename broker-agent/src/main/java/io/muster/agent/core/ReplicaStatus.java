@@ -1,0 +1,121 @@
+package io.muster.agent.core;
+
+import io.muster.agent.Partition;
+import io.muster.agent.core.lease.Standing;
+import io.muster.agent.core.port.PreparationHandle;
+import io.muster.rpc.v1.ReplicaStatus.State;
+import io.muster.rpc.v1.ReplicaUpdate;
+import io.muster.rpc.v1.StatusUpdate;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The {@link ReplicaCondition} of a replica that is not steady, since when it has lasted, and whether the controller of this session knows it. A
+ * large creation makes hundreds of thousands, so the replica holds its status and no step needs a hash lookup. A new controller knows none, so
+ * each session sends them all again. Not thread-safe.
+ */
+final class ReplicaStatus {
+    static final long STUCK_AFTER_NS = 10_000_000_000L;
+
+    private final LocalReplica replica;
+
+    /** Null while the replica is steady. */
+    private @Nullable ReplicaCondition condition;
+
+    private long sinceNs;
+
+    /** The controller of this session has a condition of the replica. */
+    private boolean isKnown;
+
+    private boolean isUnsent;
+    private @Nullable AwaitedCall call;
+    private long progressNs;
+
+    ReplicaStatus(LocalReplica replica) {
+        this.replica = replica;
+    }
+
+    /** True if the replica needs no status. */
+    static boolean isSteady(LocalReplica replica, Standing standing) {
+        return awaitedCall(replica) == null && ReplicaCondition.of(replica, standing) == null;
+    }
+
+    /** Null if the replica is serving, or its {@code prepare} waits for a thread. The calls of a removed replica are timed, because it may return. */
+    private static @Nullable AwaitedCall awaitedCall(LocalReplica replica) {
+        PreparationHandle preparation = replica.preparation();
+        boolean isTimed = replica.isReleasing() || replica.phase() != ReplicaPhase.LEADING;
+        return isTimed && (preparation == null || preparation.hasStarted()) ? AwaitedCall.of(replica) : null;
+    }
+
+    private static boolean waits(LocalReplica replica) {
+        if (replica.isReleasing()) {
+            // The controller reports a hand-over that waits.
+            return !replica.target().releases() || replica.isAbandoned();
+        }
+        return replica.isAssigned() && replica.phase() != ReplicaPhase.LEADING;
+    }
+
+    /** Returns true if the condition has changed. */
+    boolean refresh(Standing standing, long nowNs) {
+        AwaitedCall awaited = awaitedCall(replica);
+        if (!Objects.equals(awaited, call)) {
+            call = awaited;
+            progressNs = nowNs;
+        }
+        boolean isStuck = awaited != null && waits(replica) && nowNs - progressNs >= STUCK_AFTER_NS;
+        ReplicaCondition now = isStuck
+                ? new ReplicaCondition(State.STUCK, Objects.requireNonNull(awaited).problem(), !replica.hasCopy())
+                : ReplicaCondition.of(replica, standing);
+        if (Objects.equals(now, condition)) {
+            return false;
+        }
+        if (now == null || condition == null || now.state() != condition.state()) {
+            sinceNs = isStuck ? progressNs : nowNs;
+        }
+        condition = now;
+        return true;
+    }
+
+    /** Returns false if it was unsent already. */
+    boolean markUnsent() {
+        boolean wasSent = !isUnsent;
+        isUnsent = true;
+        return wasSent;
+    }
+
+    /** Returns false if there is nothing to send: the condition has ended before the controller learned of it. */
+    boolean markSent() {
+        boolean isNews = condition != null || isKnown;
+        isUnsent = false;
+        isKnown = condition != null;
+        return isNews;
+    }
+
+    void sessionBegins() {
+        isKnown = false;
+    }
+
+    /** True if the replica was steady at the last refresh, and the controller knows that. */
+    boolean isNeedless() {
+        return condition == null && !isUnsent && call == null;
+    }
+
+    LocalReplica replica() {
+        return replica;
+    }
+
+    @Nullable
+    ReplicaCondition condition() {
+        return condition;
+    }
+
+    long sinceNs() {
+        return sinceNs;
+    }
+}
