@@ -73,6 +73,7 @@ final class ReplicaSteps {
             ReplicatedReplicas replicated,
             CopyInventory inventory,
             StoredListCheck storedList,
+            FailingJobs failingJobs,
             Standing standing,
             AgentOutputs outputs,
             AgentListener listener) {
@@ -90,7 +91,7 @@ final class ReplicaSteps {
                 new HandOverConsent(clock::getAsLong, outputs.canDelayActions(), ownerships::limits),
                 new StartingLeads(settings, outputs::isQueued),
                 new EntryReports(settings, outputs.entries()),
-                new VitalsReport(settings, replicas, outputs.entries()));
+                new VitalsReport(settings, replicas, outputs.entries(), failingJobs));
         this.calls = new ReplicaCalls(ownerships, replicated, reports, outputs);
         this.outcomes = new CallOutcomes(me, retries, reports, listener);
     }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reports this broker's lapses, overlaps, give-ups, failing jobs, resources that it has never served, its rollout gate and its data directory when they change. Not thread-safe, except for
- * {@link #dataChecked} and {@link #jobs}.
+ * {@link #dataChecked}.
  */
 final class VitalsReport {
     private static final long LAPSE_WINDOW_NS = Duration.ofMinutes(5).toNanos();
@@ -30,7 +30,7 @@ final class VitalsReport {
     private final Deque<Gap> gaps = new ArrayDeque<>();
     private final Deque<Long> overlapsNs = new ArrayDeque<>();
     private final Deque<Long> giveUpsNs = new ArrayDeque<>();
-    private final FailingJobs jobs = new FailingJobs();
+    private final FailingJobs jobs;
     private final FailureRecords failures;
     private final RolloutGate rollout;
     private RolloutEvidence sentEvidence = RolloutEvidence.getDefaultInstance();
@@ -42,7 +42,8 @@ final class VitalsReport {
     private record Gap(long lengthMs, long endedNs) {}
 
     /** @param replicas the live table */
-    VitalsReport(AgentSettings settings, Map<Partition, LocalReplica> replicas, ElectionEntries entries) {
+    VitalsReport(AgentSettings settings, Map<Partition, LocalReplica> replicas, ElectionEntries entries, FailingJobs jobs) {
+        this.jobs = jobs;
         this.failures = new FailureRecords(settings);
         this.rollout = new RolloutGate(settings, replicas, entries, jobs, failures);
     }
@@ -86,10 +87,6 @@ final class VitalsReport {
             add(giveUpsNs, nowNs);
             lastGiveUp = ApplicationText.line(partition + ": " + reason);
         }
-    }
-
-    FailingJobs jobs() {
-        return jobs;
     }
 
     String dataProblem() {

@@ -14,7 +14,6 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class LeaseKeeper {
     private final LeaseClock clock;
     private final long graceNs;
-    private final Events events;
 
     private volatile Lease newest;
     private Tenure tenure;
@@ -60,10 +59,9 @@ public final class LeaseKeeper {
         void resumed(boolean sameTenure, long nowNs);
     }
 
-    public LeaseKeeper(LeaseClock clock, AgentSettings settings, Events events) {
+    public LeaseKeeper(LeaseClock clock, AgentSettings settings) {
         this.clock = clock;
         this.graceNs = Nanos.ofMillis(settings.leaseGraceMs());
-        this.events = events;
         this.lengthNs = Nanos.ofMillis(settings.leaseMs());
         this.sessionTimeoutNs = Nanos.ofMillis(settings.sessionTimeoutMs());
         this.newest = Lease.none(clock, 0);
@@ -119,7 +117,7 @@ public final class LeaseKeeper {
      *
      * @param imageOffset the replicas have followed every batch below this
      */
-    public void update(long imageOffset, long nowNs) {
+    public void update(long imageOffset, Events events, long nowNs) {
         if (phase == Phase.HELD && !tenure.holds() && !tenure.isOver()) {
             phase = Phase.SUSPENDED;
             events.lost(nowNs);
