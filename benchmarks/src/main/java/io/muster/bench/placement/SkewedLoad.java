@@ -1,6 +1,6 @@
 package io.muster.bench.placement;
 
-import io.muster.agent.core.LoadAverage;
+import io.muster.agent.core.report.LoadAverage;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.resource.Resource;
 import io.muster.rpc.v1.LoadReport;

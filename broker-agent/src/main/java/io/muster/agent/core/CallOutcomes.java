@@ -1,12 +1,17 @@
 package io.muster.agent.core;
 
 import io.muster.agent.RetryLater;
-import io.muster.agent.core.FailedPartitions.Kind;
 import io.muster.agent.core.base.ApplicationText;
+import io.muster.agent.core.call.DeclaredFailures;
+import io.muster.agent.core.call.Retries;
 import io.muster.agent.core.port.AgentListener;
 import io.muster.agent.core.port.Callback;
 import io.muster.agent.core.port.CallbackKind;
 import io.muster.agent.core.port.OwnershipHandle;
+import io.muster.agent.core.replica.LocalReplica;
+import io.muster.agent.core.replica.ReplicaValidity;
+import io.muster.agent.core.report.Reports;
+import io.muster.agent.core.rollout.FailedPartitions.Kind;
 import io.muster.logging.SafeLogger;
 import org.jspecify.annotations.Nullable;
 

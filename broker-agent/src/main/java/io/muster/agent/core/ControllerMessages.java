@@ -1,53 +1,20 @@
 package io.muster.agent.core;
 
-import io.muster.agent.Ownership;
-import io.muster.agent.Partition;
-import io.muster.agent.core.base.AgentSettings;
-import io.muster.agent.core.base.ApplicationText;
 import io.muster.agent.core.base.LogBinding;
-import io.muster.agent.core.base.Nanos;
-import io.muster.agent.core.lease.Lease;
-import io.muster.agent.core.lease.LeaseClock;
+import io.muster.agent.core.handover.Leaving;
+import io.muster.agent.core.handover.Ownerships;
 import io.muster.agent.core.lease.LeaseKeeper;
-import io.muster.agent.core.lease.Standing;
 import io.muster.agent.core.port.AgentListener;
-import io.muster.agent.core.port.AgentListeners;
-import io.muster.agent.core.port.AgentOutputs;
-import io.muster.agent.core.port.AgentState;
-import io.muster.agent.core.port.CallbackKind;
-import io.muster.agent.core.port.ElectionEntry;
-import io.muster.agent.core.port.JobUpdate;
-import io.muster.agent.core.port.OwnershipHandle;
+import io.muster.agent.core.report.JobReports;
 import io.muster.agent.core.session.ControllerLink;
 import io.muster.agent.core.session.FeedIntake;
-import io.muster.agent.core.session.FeedWatch;
 import io.muster.agent.core.session.LeaseRequests;
-import io.muster.agent.core.session.SlowAnswers;
-import io.muster.client.status.BrokerHealth;
-import io.muster.client.status.RenewalGap;
 import io.muster.error.MusterException;
-import io.muster.log.v1.BrokerState;
 import io.muster.logging.SafeLogger;
-import io.muster.metadata.image.Applied;
-import io.muster.metadata.image.MetadataImage;
-import io.muster.metadata.image.broker.Broker;
-import io.muster.rpc.v1.EndpointList;
-import io.muster.rpc.v1.Heartbeat;
-import io.muster.rpc.v1.LeasePromise;
 import io.muster.rpc.v1.LeaseRenewal;
-import io.muster.rpc.v1.NeverServed;
 import io.muster.rpc.v1.Registered;
-import io.muster.rpc.v1.RolloutStatus;
 import io.muster.rpc.v1.SessionDown;
-import io.muster.rpc.v1.StatusUpdate;
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
-import java.util.Queue;
-import java.util.SplittableRandom;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 import java.util.Optional;
 
 /** Passes each message of the current session to the parts of the agent that it concerns. Not thread-safe. */
@@ -69,7 +36,21 @@ final class ControllerMessages {
     private final Heartbeats heartbeats;
     private final AgentListener listener;
 
-    ControllerMessages(int me, ControllerLink controller, FeedIntake feed, OwnBroker own, Leaving leaving, LogBinding logBinding, LeaseKeeper leases, LeaseRequests leaseRequests, LocalReplicas replicas, ReplicaSteps steps, Ownerships ownerships, JobReports jobs, Heartbeats heartbeats, AgentListener listener) {
+    ControllerMessages(
+            int me,
+            ControllerLink controller,
+            FeedIntake feed,
+            OwnBroker own,
+            Leaving leaving,
+            LogBinding logBinding,
+            LeaseKeeper leases,
+            LeaseRequests leaseRequests,
+            LocalReplicas replicas,
+            ReplicaSteps steps,
+            Ownerships ownerships,
+            JobReports jobs,
+            Heartbeats heartbeats,
+            AgentListener listener) {
         this.me = me;
         this.controller = controller;
         this.feed = feed;
@@ -90,12 +71,12 @@ final class ControllerMessages {
     Optional<MusterException> take(SessionDown message, long nowNs) {
         switch (message.getMessageCase()) {
             case REGISTERED -> {
- return registered(message.getRegistered(), nowNs);
-}
+                return registered(message.getRegistered(), nowNs);
+            }
             case RENEWAL -> renewed(message.getRenewal(), nowNs);
             case REFUSED -> {
- return controller.refused(message.getRefused(), nowNs);
-}
+                return controller.refused(message.getRefused(), nowNs);
+            }
             case HAND_OVER_REQUESTS ->
                 steps.reports().consent().replace(message.getHandOverRequests().getRequestsList(), nowNs);
             case CHECKPOINT_RESULTS ->

@@ -1,5 +1,6 @@
 package io.muster.agent.core;
 
+import io.muster.agent.core.handover.Leaving;
 import io.muster.agent.core.lease.Tenure;
 import io.muster.agent.core.port.AgentListener;
 import io.muster.agent.core.port.AgentState;

@@ -1,9 +1,18 @@
 package io.muster.agent.core;
 
 import io.muster.agent.Partition;
+import io.muster.agent.core.copies.CopyInventory;
+import io.muster.agent.core.handover.HandOverConsent;
+import io.muster.agent.core.handover.OverlapWatch;
 import io.muster.agent.core.lease.Standing;
 import io.muster.agent.core.port.AgentListener;
 import io.muster.agent.core.port.OwnershipHandle;
+import io.muster.agent.core.replica.Assignment;
+import io.muster.agent.core.replica.AssignmentReader;
+import io.muster.agent.core.replica.LocalReplica;
+import io.muster.agent.core.replica.ReplicaValidity;
+import io.muster.agent.core.replica.ReplicatedReplicas;
+import io.muster.agent.core.report.Reports;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;

@@ -1,11 +1,15 @@
 package io.muster.agent.core;
 
+import io.muster.agent.core.handover.Ownerships;
 import io.muster.agent.core.lease.Lease;
 import io.muster.agent.core.port.AgentOutputs;
 import io.muster.agent.core.port.Callback;
 import io.muster.agent.core.port.CallbackKind;
 import io.muster.agent.core.port.DropPermit;
 import io.muster.agent.core.port.PreparationHandle;
+import io.muster.agent.core.replica.LocalReplica;
+import io.muster.agent.core.replica.ReplicatedReplicas;
+import io.muster.agent.core.report.Reports;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -3,7 +3,7 @@
  * through {@link io.muster.agent.core.port.AgentOutputs}. The shell and the simulator drive the same core. Depends on the image, the wire
  * messages, the search for the controller and the embedded API.
  *
- * <p>This package holds the replicas and their reports. The packages below it do not depend on it.
+ * <p>This package wires the parts and drives the replicas. The packages below it do not depend on it.
  */
 @NullMarked
 package io.muster.agent.core;

@@ -1,10 +1,10 @@
 package io.muster.agent.work;
 
 import io.muster.agent.Ownership;
-import io.muster.agent.core.CallResult;
 import io.muster.agent.core.port.Callback;
 import io.muster.agent.core.port.CallbackKind;
 import io.muster.agent.core.port.PreparationHandle;
+import io.muster.agent.core.replica.CallResult;
 import io.muster.config.BrokerKeys;
 import io.muster.logging.FlightRecording;
 import io.muster.logging.LogFields;

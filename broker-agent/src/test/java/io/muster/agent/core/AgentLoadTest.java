@@ -8,6 +8,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.muster.agent.Ownership;
+import io.muster.agent.core.report.LoadMeter;
 import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.LoadReport;
 import java.util.ArrayList;

@@ -9,6 +9,7 @@ import static io.muster.agent.core.port.CallbackKind.RELEASE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.agent.Ownership;
+import io.muster.agent.core.call.PrepareAdmission;
 import io.muster.agent.core.port.Callback;
 import io.muster.agent.core.port.ReleaseOutcome;
 import io.muster.log.v1.StateKind;

@@ -7,6 +7,7 @@ import io.muster.agent.core.port.JobFigures;
 import io.muster.agent.core.port.JobUpdate;
 import io.muster.agent.core.port.OwnershipHandle;
 import io.muster.agent.core.port.ReleaseOutcome;
+import io.muster.agent.core.report.JobReports;
 import io.muster.rpc.v1.JobOrder;
 import io.muster.rpc.v1.JobReport;
 import io.muster.rpc.v1.JobState;

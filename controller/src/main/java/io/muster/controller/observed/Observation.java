@@ -1,7 +1,6 @@
 package io.muster.controller.observed;
 
 import io.muster.client.status.RolloutGates;
-import io.muster.controller.placement.Candidacies;
 import io.muster.controller.placement.Dormancy;
 import io.muster.controller.placement.Evidence;
 import io.muster.controller.placement.Handlers;

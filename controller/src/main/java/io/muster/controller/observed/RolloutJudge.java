@@ -1,9 +1,5 @@
 package io.muster.controller.observed;
 
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import io.muster.rpc.v1.NeverServed;
-import io.muster.rpc.v1.LeaseRenewal;
 import io.muster.client.status.RolloutGates;
 import io.muster.controller.placement.BrokerUse;
 import io.muster.controller.placement.Candidacies;
@@ -12,13 +8,17 @@ import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.rpc.v1.ControllerFailures;
 import io.muster.rpc.v1.FailedPartition;
+import io.muster.rpc.v1.LeaseRenewal;
+import io.muster.rpc.v1.NeverServed;
 import io.muster.rpc.v1.PartitionStatus.Service;
 import io.muster.rpc.v1.RolloutEvidence;
 import io.muster.rpc.v1.RolloutVerdict;
 import io.muster.rpc.v1.RolloutVerdict.Start;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tells a broker's readiness and its rollout gate what only the controller knows: whether the cluster kept running during its restart, and how its
@@ -89,10 +89,15 @@ public final class RolloutJudge {
         for (NeverServed failed : observation.neverServed(broker)) {
             long id = failed.getResourceId();
             Optional<PartitionState> served = failed.getFailedEpochsMap().entrySet().stream()
-                    .flatMap(epoch -> image.partition(id, epoch.getKey()).filter(state -> state.leaderEpoch() > epoch.getValue()).stream())
+                    .flatMap(
+                            epoch -> image
+                                    .partition(id, epoch.getKey())
+                                    .filter(state -> state.leaderEpoch() > epoch.getValue())
+                                    .stream())
                     .filter(state -> isServedByAnother(observation, broker, state))
                     .findFirst();
-            if (image.resource(id).isEmpty() || served.filter(state -> isNeverRetried(image, state)).isPresent()) {
+            if (image.resource(id).isEmpty()
+                    || served.filter(state -> isNeverRetried(image, state)).isPresent()) {
                 answer.addDeletedResources(id);
             } else if (served.isPresent()) {
                 answer.addServedElsewhere(id);
