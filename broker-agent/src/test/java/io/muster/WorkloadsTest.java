@@ -1,5 +1,6 @@
 package io.muster;
 
+import io.muster.agent.core.port.ElectionEntries;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -92,7 +93,7 @@ class WorkloadsTest {
             public String unhealthyReason() {
                 return "its disk is full";
             }
-        }));
+        }), new ElectionEntries());
 
         assertThat(application.unhealthyReason()).isEqualTo("its disk is full");
         assertThat(application.ignores(CallbackKind.PREPARE, PARTITION)).isTrue();

@@ -50,11 +50,6 @@ public final class Application {
     private final ElectionEntries entries;
     private final Boundary boundary = new Boundary();
 
-    /** For an application that enters no election. */
-    public Application(Workload workload) {
-        this(workload, new ElectionEntries());
-    }
-
     public Application(Workload workload, ElectionEntries entries) {
         this.workload = Objects.requireNonNull(workload, "the workload");
         this.entries = entries;

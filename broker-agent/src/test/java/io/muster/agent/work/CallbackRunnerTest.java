@@ -1,5 +1,6 @@
 package io.muster.agent.work;
 
+import io.muster.agent.core.port.ElectionEntries;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -50,7 +51,7 @@ class CallbackRunnerTest {
     private final Map<Long, String> returned = new ConcurrentHashMap<>();
     private final List<String> measured = new CopyOnWriteArrayList<>();
     private final CallbackRunner runner = new CallbackRunner(
-            new Application(new Slow()),
+            new Application(new Slow(), new ElectionEntries()),
             1,
             1,
             true,
@@ -355,7 +356,7 @@ class CallbackRunnerTest {
         Partition partition = new Partition("orders", 1, 0);
         PreparationHandle preparation = new PreparationHandle(partition, Map.of(), each -> {});
 
-        assertThat(new Application(proxy)
+        assertThat(new Application(proxy, new ElectionEntries())
                         .call(new Callback(1, CallbackKind.PREPARE, partition, null, Duration.ZERO, preparation))
                         .get())
                 .isNull();

@@ -1,5 +1,6 @@
 package io.muster.agent.work;
 
+import io.muster.agent.core.port.ElectionEntries;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -27,7 +28,7 @@ class HealthProbeTest {
                     public String unhealthyReason() {
                         return answer.get();
                     }
-                }),
+                }, new ElectionEntries()),
                 clock::get);
     }
 

@@ -61,27 +61,6 @@ public record LocalData(
         this(id, stored, listing, dropsOrphans, logId, storeLogId, CreatedFiles.UNTRACKED, () -> {}, DataStamp.NONE);
     }
 
-    /** For the simulator. */
-    public LocalData(
-            String id,
-            List<Partition> stored,
-            boolean isDeclared,
-            boolean dropsOrphans,
-            OptionalLong logId,
-            LongConsumer storeLogId,
-            CreatedFiles createdFiles) {
-        this(
-                id,
-                stored,
-                isDeclared ? Listing.COMPLETE : Listing.EXEMPT,
-                dropsOrphans,
-                logId,
-                storeLogId,
-                createdFiles,
-                () -> {},
-                DataStamp.NONE);
-    }
-
     /** Declared partitions that are not bound to a log. */
     public LocalData(String id, List<Partition> stored) {
         this(id, stored, Listing.COMPLETE, true, OptionalLong.empty(), logId -> {});

@@ -174,8 +174,16 @@ public final class SimData {
         CreatedFiles created = declares && files.declaresCompleteLists()
                 ? new SimCreatedFiles(machine.disk().createdFiles())
                 : CreatedFiles.UNTRACKED;
-        return new LocalData(dataId(machine.id()), stored, declares, true, logId, machine.disk()::setDataLogId, created)
-                .withStamp(new SimDataStamp(machine.disk(), world.queue()));
+        return new LocalData(
+                dataId(machine.id()),
+                stored,
+                declares ? LocalData.Listing.COMPLETE : LocalData.Listing.EXEMPT,
+                true,
+                logId,
+                machine.disk()::setDataLogId,
+                created,
+                () -> {},
+                new SimDataStamp(machine.disk(), world.queue()));
     }
 
     /** Changes whenever the application's data may have lost writes. */
