@@ -1,5 +1,8 @@
 package io.muster.voter;
 
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ScheduledExecutorService;
+import io.muster.logging.SafeLogger;
 import io.muster.controller.decide.Command;
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
@@ -23,9 +26,24 @@ import io.muster.rpc.v1.Registration;
  * it while partitions have no leader. Not thread-safe.
  */
 final class FailoverWarmUp {
+    private static final SafeLogger LOG = SafeLogger.of(FailoverWarmUp.class);
+
     private MetadataImage image = MetadataImage.EMPTY;
 
     private FailoverWarmUp() {}
+
+    /** Runs it once, when its turn has come. A failure only leaves the classes unloaded. */
+    static void runWhenDue(WarmUpTurn turn, LogView view, ScheduledExecutorService executor) {
+        if (view.leaderId() < 0 || !turn.isDue(view.image())) {
+            var unused = executor.schedule(() -> runWhenDue(turn, view, executor), WarmUpTurn.POLL_MS, TimeUnit.MILLISECONDS);
+            return;
+        }
+        try {
+            run();
+        } catch (RuntimeException e) {
+            LOG.warn("The failover warm-up failed, so this voter's first failover may be slower", e);
+        }
+    }
 
     /** Returns the scratch image after the death of broker 1. */
     static MetadataImage run() {

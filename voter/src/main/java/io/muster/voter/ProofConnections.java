@@ -18,14 +18,12 @@ final class ProofConnections implements AutoCloseable {
     private static final long INTERVAL_MS = 1_000;
 
     private final ControllerRuntime controller;
-    private final PeerDirectory peers;
     private final OtherVotersClient otherVoters;
     private final Periodic check =
             new Periodic("the check of the connections to the voters", this::check, () -> INTERVAL_MS);
 
-    ProofConnections(ControllerRuntime controller, PeerDirectory peers, OtherVotersClient otherVoters) {
+    ProofConnections(ControllerRuntime controller, OtherVotersClient otherVoters) {
         this.controller = controller;
-        this.peers = peers;
         this.otherVoters = otherVoters;
     }
 

@@ -1,5 +1,11 @@
 package io.muster.voter;
 
+import org.junit.jupiter.api.AfterEach;
+import io.muster.metadata.image.MetadataImage;
+import io.muster.voter.peers.PeerDirectory;
+import io.muster.voter.peers.OtherVotersClient;
+import java.util.Set;
+import io.grpc.Channel;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Context;
@@ -29,6 +35,51 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class PeerLogsTest {
+    private final OtherVotersClient connections = new OtherVotersClient(
+            Channels.plain(), "ours", Set::of, Set::of, voter -> Optional.empty(), List.of(), System::nanoTime);
+
+    private static final class PlainAsker implements PeerLogs.Asker {
+        @Override
+        public DescribeNodeRequest question(VoterClaim own, boolean takesPart) {
+            return VoterClaims.question(own, takesPart, 0);
+        }
+
+        @Override
+        public void learnHeaps(DescribeNodeReply reply) {}
+
+        @Override
+        public void onReply(HostPort server, Optional<DescribeNodeReply> reply) {}
+
+        @Override
+        public void onExitHeard(int voter) {}
+
+        @Override
+        public boolean isOwnSeatSilent() {
+            return false;
+        }
+
+        @Override
+        public int formatLevel() {
+            return 0;
+        }
+    }
+
+    private PeerLogs logs(Channels channels, List<HostPort> servers) {
+        var peers = new PeerDirectory(
+                server -> CompletableFuture.completedFuture(Optional.empty()),
+                "ours",
+                1,
+                new PeerDirectory.Seeds(new HostPort("127.0.0.1", 1), servers, Set.of(1, 2, 3), voter -> Optional.empty()),
+                Set::of,
+                () -> MetadataImage.EMPTY);
+        return new PeerLogs(new NodeQuestions(channels), peers, connections, new PlainAsker());
+    }
+
+    @AfterEach
+    void close() {
+        connections.close();
+    }
+
     @Test
     void onlyAVoterThatHasAnsweredIsAskedOnTheOpenConnection() throws Exception {
         DescribeNodeReply reply = DescribeNodeReply.newBuilder()
@@ -43,17 +94,11 @@ class PeerLogsTest {
         try (RpcServer server = RpcServer.open(
                         new InetSocketAddress("127.0.0.1", 0),
                         List.of(new NodeService(asked -> reply)),
-                        builder -> {});
-                var open = new OpenChannels(Channels.plain())) {
+                        builder -> {})) {
             var address = new HostPort("127.0.0.1", server.port());
-            var logs = new PeerLogs(
-                    new NodeQuestions(counted),
-                    address,
-                    List.of(address),
-                    () -> 0,
-                    voter -> Optional.empty(),
-                    (from, to) -> {});
-            logs.reuse(at -> Optional.of(open.to(at)));
+            PeerLogs logs = logs(counted, List.of(address));
+            Channel open = connections.connectTo(address).orElseThrow();
+            assertThat(new NodeQuestions(Channels.plain()).ask(open, 30_000, DescribeNodeRequest.getDefaultInstance())).isPresent();
             VoterClaim own = new VoterClaim(1, "ours", "directory", 1, "run", VoterPosition.NONE, "1", 0, true);
             for (int i = 0; i < 3; i++) {
                 logs.ask(new Voter(2, address), own, true).toCompletableFuture().get(30, TimeUnit.SECONDS);
@@ -75,19 +120,11 @@ class PeerLogsTest {
             return builder;
         });
         try (RpcServer second = voter(2, listeners);
-                RpcServer third = voter(3, listeners);
-                var lasting = new OpenChannels(Channels.plain())) {
+                RpcServer third = voter(3, listeners)) {
             List<HostPort> servers =
                     List.of(new HostPort("127.0.0.1", second.port()), new HostPort("127.0.0.1", third.port()));
             listeners.putAll(Map.of(2, servers.get(0), 3, servers.get(1)));
-            var logs = new PeerLogs(
-                    new NodeQuestions(counted),
-                    new HostPort("127.0.0.1", 1),
-                    servers,
-                    () -> 0,
-                    voter -> Optional.empty(),
-                    (from, to) -> {});
-            logs.connectBy(at -> Optional.of(lasting.to(at)));
+            PeerLogs logs = logs(counted, servers);
 
             assertThat(logs.everybody()).hasSize(2);
             assertThat(ask(logs, 2).nodeId()).isEqualTo(2);
@@ -129,13 +166,7 @@ class PeerLogsTest {
         };
         try (RpcServer server = RpcServer.open(new InetSocketAddress("127.0.0.1", 0), List.of(silent), builder -> {})) {
             var address = new HostPort("127.0.0.1", server.port());
-            var logs = new PeerLogs(
-                    new NodeQuestions(Channels.plain()),
-                    address,
-                    List.of(address),
-                    () -> 0,
-                    voter -> Optional.empty(),
-                    (from, reply) -> {});
+            PeerLogs logs = logs(Channels.plain(), List.of(address));
             var answers = CompletableFuture.supplyAsync(logs::everybodyEvenIfSlow);
             Context question = asked.get(30, TimeUnit.SECONDS);
 

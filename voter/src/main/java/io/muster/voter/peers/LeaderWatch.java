@@ -96,6 +96,10 @@ public final class LeaderWatch implements AutoCloseable {
         this.selfId = selfId;
         this.clusterId = clusterId;
         this.quorum = quorum;
+    }
+
+    /** Call it once. */
+    public void start() {
         thread.start();
     }
 

@@ -1,5 +1,7 @@
 package io.muster.voter.peers;
 
+import io.muster.node.config.NodeConfig;
+import io.muster.config.Voter;
 import io.muster.config.Role;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
@@ -25,7 +27,12 @@ import java.util.stream.Stream;
 /**
  * Finds the gRPC listeners of the voters. Raft knows only their node ids and Raft addresses. A listener comes from the registration of the
  * broker in the same process, or from what the voter says in a question or a reply. While a voter is not heard from, the bootstrap servers
- * and the listeners that other voters know are asked which node they are. Thread-safe; only {@link #search} blocks.
+ * and the listeners that other voters know are asked which node they are. Nothing is stored: after a restart the search begins at the
+ * {@link Seeds}. Every voter searches, so a failover changes nothing.
+ *
+ * <p>Addresses are trusted in two degrees. Those of {@link #endpointOf} and {@link #addressOf} lead to nodes of this cluster; brokers,
+ * leases and proofs of death use them. Those of {@link #whereToAsk} may lead to any node with the controller role, because admission must
+ * also hear a voter of another cluster, generation or log. They are used for nothing else. Thread-safe; only {@link #search} blocks.
  */
 public final class PeerDirectory {
     /** Interval at which {@link #search} should be called. */
@@ -36,20 +43,44 @@ public final class PeerDirectory {
 
     private static final ExponentialBackoff RETRY_ROUNDS = new ExponentialBackoff(1, 10);
 
+    /**
+     * What the config says about the listeners.
+     *
+     * @param self this node's advertised listener
+     * @param servers the other bootstrap servers
+     * @param listed the node ids in {@code controller.quorum.voters}
+     * @param derived the listener that follows from a voter's Raft address, if the bootstrap servers are derived that way
+     */
+    public record Seeds(
+            HostPort self, List<HostPort> servers, Set<Integer> listed, Function<Voter, Optional<HostPort>> derived) {
+        public static Seeds of(NodeConfig config) {
+            return new Seeds(
+                    config.advertisedListener(),
+                    config.otherServers(),
+                    config.voters().stream().map(Voter::id).collect(Collectors.toSet()),
+                    config::derivedListenerOf);
+        }
+    }
+
     /** @param reached where the voter has answered this node; until then, the advertised listener */
     private record Listener(String reached, String advertised, long round) {}
 
     private final Function<HostPort, CompletableFuture<Optional<DescribeNodeReply>>> ask;
     private final String clusterId;
     private final int selfId;
-    private final HostPort self;
-    private final List<HostPort> servers;
+    private final Seeds seeds;
     private final Supplier<Set<Integer>> voters;
     private final Supplier<MetadataImage> image;
     private final Map<Integer, Listener> learned = new ConcurrentHashMap<>();
 
     /** The nodes that have answered at each address. One that leads to several, like a load balancer, is nobody's listener. */
     private final Map<String, Set<Integer>> answeredAt = new ConcurrentHashMap<>();
+
+    /** Where each voter has answered the last question of the admission. */
+    private final Map<Integer, HostPort> answering = new ConcurrentHashMap<>();
+
+    /** The node id at each server that a survey has shown to be that node's own listener, and no load balancer. */
+    private final Map<HostPort, Integer> surveyed = new ConcurrentHashMap<>();
 
     private final List<DescribeNodeReply> candidates = new CopyOnWriteArrayList<>();
     private final AtomicLong round = new AtomicLong();
@@ -61,23 +92,19 @@ public final class PeerDirectory {
 
     /**
      * @param ask asks a node who it is
-     * @param self this node's advertised listener
-     * @param servers the bootstrap servers
      * @param voters their node ids; during a change, the old and the new ones
      */
     public PeerDirectory(
             Function<HostPort, CompletableFuture<Optional<DescribeNodeReply>>> ask,
             String clusterId,
             int selfId,
-            HostPort self,
-            List<HostPort> servers,
+            Seeds seeds,
             Supplier<Set<Integer>> voters,
             Supplier<MetadataImage> image) {
         this.ask = ask;
         this.clusterId = clusterId;
         this.selfId = selfId;
-        this.self = self;
-        this.servers = List.copyOf(servers);
+        this.seeds = seeds;
         this.voters = voters;
         this.image = image;
     }
@@ -88,7 +115,7 @@ public final class PeerDirectory {
             return Optional.empty();
         }
         if (id == selfId) {
-            return Optional.of(self.toString());
+            return Optional.of(seeds.self().toString());
         }
         Optional<Broker> broker = image.get().broker(id);
         if (broker.isPresent() && !broker.get().isFenced()) {
@@ -155,6 +182,61 @@ public final class PeerDirectory {
         }
     }
 
+    /** The other bootstrap servers. */
+    public List<HostPort> servers() {
+        return seeds.servers();
+    }
+
+    /** Where admission asks for a voter: the server that answered for it last, or else all that may lead to it. */
+    public List<HostPort> whereToAsk(Voter voter) {
+        HostPort last = answering.get(voter.id());
+        if (last != null) {
+            return List.of(last);
+        }
+        return Stream.concat(servers().stream(), ifUnlisted(voter).stream())
+                .distinct()
+                .filter(server -> mayLeadTo(voter.id(), server))
+                .toList();
+    }
+
+    /** A voter of the log may be missing from an edited list, and so from the bootstrap servers that are derived from it. */
+    private Optional<HostPort> ifUnlisted(Voter voter) {
+        return seeds.listed().contains(voter.id())
+                ? Optional.empty()
+                : addressOf(voter.id()).or(() -> seeds.derived().apply(voter));
+    }
+
+    /** The listener of another voter is left out only while this voter's own is known. */
+    private boolean mayLeadTo(int voter, HostPort server) {
+        return surveyed.getOrDefault(server, voter) == voter || !surveyed.containsValue(voter);
+    }
+
+    /** Admission has asked for {@code voter} at {@code server}. */
+    public void onAsked(int voter, HostPort server, boolean hasAnswered) {
+        if (hasAnswered) {
+            answering.put(voter, server);
+        } else {
+            answering.remove(voter, server);
+            surveyed.remove(server, voter);
+        }
+    }
+
+    /** Admission has asked {@code server} who it is; {@code node} is empty unless one with the controller role replied. */
+    public void onSurveyed(HostPort server, Optional<DescribeNodeReply> node) {
+        node.filter(reply -> reply.getAdvertisedListener().equals(server.toString()))
+                .ifPresentOrElse(reply -> surveyed.put(server, reply.getNodeId()), () -> surveyed.remove(server));
+    }
+
+    /** True if a survey has shown that {@code server} is the voter's own listener. */
+    public boolean isOwnListener(int voter, HostPort server) {
+        return Integer.valueOf(voter).equals(surveyed.get(server));
+    }
+
+    /** True if the voter has answered the last question of the admission at {@code server}. */
+    public boolean answersAt(int voter, HostPort server) {
+        return server.equals(answering.get(voter));
+    }
+
     /** Looks for the voters that have not replied lately. One thread at a time may call this. */
     public void search() {
         long now = round.incrementAndGet();
@@ -168,9 +250,9 @@ public final class PeerDirectory {
             return;
         }
         nextRound = now + RETRY_ROUNDS.delay(++searches);
-        Set<HostPort> asked = new HashSet<>(Set.of(self));
+        Set<HostPort> asked = new HashSet<>(Set.of(seeds.self()));
         Stream<HostPort> known = voters.get().stream().flatMap(id -> addressOf(id).stream());
-        List<DescribeNodeReply> replies = askAll(Stream.concat(known, servers.stream()), asked);
+        List<DescribeNodeReply> replies = askAll(Stream.concat(known, servers().stream()), asked);
         askAll(
                 Stream.concat(Stream.of(endpoints()), replies.stream().map(DescribeNodeReply::getVoterListenersMap))
                         .flatMap(listeners -> listeners.entrySet().stream())

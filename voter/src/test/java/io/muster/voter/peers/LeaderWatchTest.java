@@ -53,6 +53,7 @@ class LeaderWatchTest {
         quorum.raftPort = raft.getLocalPort();
         quorum.listenerPort = listener.port();
         watch = new LeaderWatch(Channels.plain(), SELF, CLUSTER, quorum);
+        watch.start();
     }
 
     @AfterEach
@@ -168,6 +169,7 @@ class LeaderWatchTest {
         listener = listen(3, quorum.listenerPort);
         quorum.described.set(0);
         watch = new LeaderWatch(Channels.plain(), SELF, CLUSTER, quorum);
+        watch.start();
         await().until(() -> quorum.described.get() > 2);
         listener.close();
         raft.close();
@@ -195,6 +197,7 @@ class LeaderWatchTest {
         };
         watch = new LeaderWatch(
                 endpoint -> Channels.plain().to(endpoint).intercept(withoutAddresses), SELF, CLUSTER, quorum);
+        watch.start();
         awaitVerified();
 
         listener.close();

@@ -1,5 +1,6 @@
 package io.muster.voter.peers;
 
+import io.muster.config.Voter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.metadata.image.MetadataImage;
@@ -16,14 +17,18 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class PeerDirectoryTest {
+    private static final HostPort SEED = HostPort.parse("seed:1");
+    private static final HostPort DERIVED = HostPort.parse("derived:1");
+    private static final Voter SECOND = new Voter(2, HostPort.parse("n2:2"));
+    private static final Voter UNLISTED = new Voter(3, HostPort.parse("n3:2"));
+
     private final Map<String, DescribeNodeReply.Builder> nodes = new HashMap<>();
     private final List<HostPort> asked = new ArrayList<>();
     private final PeerDirectory peers = new PeerDirectory(
             this::ask,
             "ours",
             1,
-            HostPort.parse("n1:1"),
-            List.of(HostPort.parse("seed:1")),
+            new PeerDirectory.Seeds(HostPort.parse("n1:1"), List.of(SEED), Set.of(1, 2), voter -> Optional.of(DERIVED)),
             () -> Set.of(1, 2, 3),
             () -> MetadataImage.EMPTY);
 
@@ -70,6 +75,37 @@ class PeerDirectoryTest {
 
         peers.onQuestion(2, "moved:1");
         assertThat(peers.endpointOf(2)).contains("moved:1");
+    }
+
+    @Test
+    void whatAdmissionFindsIsNotAnnounced() {
+        peers.onSurveyed(SEED, Optional.of(voter(2).setClusterId("theirs").setAdvertisedListener("seed:1").build()));
+        peers.onAsked(2, SEED, true);
+
+        assertThat(peers.isOwnListener(2, SEED)).isTrue();
+        assertThat(peers.answersAt(2, SEED)).isTrue();
+        assertThat(peers.addressOf(2)).isEmpty();
+        assertThat(peers.endpoints()).containsOnlyKeys(1);
+    }
+
+    @Test
+    void admissionLooksBeyondTheBootstrapServersOnlyForAnUnlistedVoter() {
+        assertThat(peers.whereToAsk(UNLISTED)).containsExactly(SEED, DERIVED);
+
+        peers.onQuestion(2, "n2:1");
+        peers.onQuestion(3, "n3:1");
+        assertThat(peers.whereToAsk(SECOND)).containsExactly(SEED);
+        assertThat(peers.whereToAsk(UNLISTED)).containsExactly(SEED, HostPort.parse("n3:1"));
+    }
+
+    @Test
+    void theServerThatAnsweredForAVoterIsAskedAloneUntilItFails() {
+        peers.onAsked(3, DERIVED, true);
+        peers.onAsked(3, SEED, false);
+        assertThat(peers.whereToAsk(UNLISTED)).containsExactly(DERIVED);
+
+        peers.onAsked(3, DERIVED, false);
+        assertThat(peers.whereToAsk(UNLISTED)).containsExactly(SEED, DERIVED);
     }
 
     @Test
