@@ -34,6 +34,11 @@ final class ExitingVoter {
         answeredNs.put(voter, nowNs);
     }
 
+    /** The quorum has no leader now, so the voters that have answered until now no longer count as staying. */
+    void sawNoLeader(long nowNs) {
+        leaderlessNs = nowNs;
+    }
+
     /**
      * True if the broker of another node is stopping and still has partitions.
      *
@@ -48,9 +53,6 @@ final class ExitingVoter {
 
     /** True if there is a quorum, and the voters that are neither down nor exiting are no majority. */
     boolean sustainsQuorum(Set<Integer> voters, Set<Integer> exiting, boolean knowsLeader, long nowNs) {
-        if (!knowsLeader) {
-            leaderlessNs = nowNs;
-        }
         int reachable = 1;
         int staying = 0;
         for (int voter : voters) {

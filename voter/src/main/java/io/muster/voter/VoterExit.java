@@ -43,7 +43,7 @@ final class VoterExit {
 
     void awaitStoppingBrokers(Duration timeout) {
         BooleanSupplier isNeeded =
-                () -> view.isLoaded() && exit.seesStoppingOwner(view.image(), exitingVoters()) && sustainsQuorum();
+                () -> view.isLoaded() && exit.seesStoppingOwner(view.image(), exitingVoters()) && observeQuorum();
         if (!isNeeded.getAsBoolean()) {
             return;
         }
@@ -63,7 +63,7 @@ final class VoterExit {
         Promises promises = controller.runtime().promises();
         Supplier<List<Integer>> owing = () ->
                 promises.owingSaves(view.image()).stream().filter(id -> id != nodeId).toList();
-        BooleanSupplier isNeeded = () -> !owing.get().isEmpty() && sustainsQuorum();
+        BooleanSupplier isNeeded = () -> !owing.get().isEmpty() && observeQuorum();
         // The other voters count only once they have answered.
         Duration forAnswers = log.seats().size() <= 2
                 ? Duration.ZERO
@@ -98,9 +98,16 @@ final class VoterExit {
                 .collect(Collectors.toSet());
     }
 
-    private boolean sustainsQuorum() {
+    /** Looks at the quorum, notes a missing leader, and returns whether this voter sustains it. */
+    private boolean observeQuorum() {
         Set<Integer> voters = log.seats().stream().map(VoterSeat::nodeId).collect(Collectors.toSet());
-        return exit.sustainsQuorum(voters, exitingVoters(), view.leaderId() >= 0, System.nanoTime());
+        Set<Integer> exiting = exitingVoters();
+        boolean knowsLeader = view.leaderId() >= 0;
+        long nowNs = System.nanoTime();
+        if (!knowsLeader) {
+            exit.sawNoLeader(nowNs);
+        }
+        return exit.sustainsQuorum(voters, exiting, knowsLeader, nowNs);
     }
 
     void awaitOwnBrokerFenced(int id) {

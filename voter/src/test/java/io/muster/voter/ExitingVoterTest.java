@@ -35,6 +35,7 @@ class ExitingVoterTest {
         voter.answered(2, 0);
         voter.answered(3, 0);
 
+        voter.sawNoLeader(1);
         assertThat(voter.sustainsQuorum(THREE, Set.of(1), false, 1)).isTrue();
         voter.answered(2, 2);
         assertThat(voter.sustainsQuorum(THREE, Set.of(1), true, 3)).isTrue();
