@@ -1,5 +1,6 @@
 package io.muster.quorum.engine;
 
+import io.muster.quorum.leadership.SnapshotChunks;
 import io.muster.quorum.QuorumSettings;
 import java.io.File;
 import java.nio.file.Path;
@@ -35,7 +36,6 @@ final class RatisProperties {
     /** Ratis's limit for chunks in flight, which {@code SnapshotChunks} keeps it from reaching. */
     private static final int SNAPSHOT_CHUNKS_MAX = 240;
 
-    private static final int SNAPSHOT_CHUNK_TIMEOUT_MS = 24_000;
     private static final int FIRST_ELECTION_MIN_MS = 150;
     private static final int FIRST_ELECTION_MAX_MS = 300;
 
@@ -125,7 +125,7 @@ final class RatisProperties {
         RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(p, SNAPSHOT_CHUNK_BYTES);
         // the timeout of a chunk is the product of these two
         GrpcConfigKeys.Server.setInstallSnapshotRequestElementLimit(p, SNAPSHOT_CHUNKS_MAX);
-        GrpcConfigKeys.Server.setInstallSnapshotRequestTimeout(p, ms(SNAPSHOT_CHUNK_TIMEOUT_MS / SNAPSHOT_CHUNKS_MAX));
+        GrpcConfigKeys.Server.setInstallSnapshotRequestTimeout(p, ms(SnapshotChunks.TIMEOUT_MS / SNAPSHOT_CHUNKS_MAX));
     }
 
     private static TimeDuration ms(long value) {

@@ -11,9 +11,6 @@ import io.muster.task.ExponentialBackoff;
  * replies and times out without having delivered an entry, the timeout doubles, until the follower has caught up. Not thread-safe.
  */
 final class FollowerSilence {
-    /** Ratis gives a chunk of a snapshot this long. */
-    static final long TIMEOUT_MS_MAX = 24_000;
-
     /** What a follower lacks of the log as it was at the previous check. */
     enum Lag {
         NONE,
@@ -29,7 +26,7 @@ final class FollowerSilence {
     private long acknowledgedAtReconnect = Long.MIN_VALUE;
 
     FollowerSilence(long timeoutMs) {
-        this.backoffMs = new ExponentialBackoff(timeoutMs, Math.max(timeoutMs, TIMEOUT_MS_MAX));
+        this.backoffMs = new ExponentialBackoff(timeoutMs, Math.max(timeoutMs, SnapshotChunks.TIMEOUT_MS));
     }
 
     /**

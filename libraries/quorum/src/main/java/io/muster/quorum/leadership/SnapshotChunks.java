@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * a voter that returns meanwhile would get nothing. Thread-safe.
  */
 public final class SnapshotChunks implements ClientInterceptor {
+    /** How long Ratis waits for the reply to a chunk. */
+    public static final int TIMEOUT_MS = 24_000;
+
     /** Enough to fill gRPC's window. */
     static final int IN_FLIGHT = 8;
 
