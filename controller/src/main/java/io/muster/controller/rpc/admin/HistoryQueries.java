@@ -67,7 +67,7 @@ final class HistoryQueries {
                 request.getStrict(),
                 reply,
                 request,
-                image -> history.send(request, image, summary.recentHistory(request, image), reply));
+                image -> history.send(request, image, () -> summary.recentHistory(request, image), reply));
     }
 
     void replayHistory(ReplayHistoryRequest request, StreamObserver<ReplayHistoryReply> reply) {

@@ -1,5 +1,6 @@
 package io.muster.controller.rpc.history;
 
+import java.util.function.Supplier;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.muster.controller.decide.KnownResources;
@@ -74,12 +75,12 @@ public final class HistoryHandler {
     /**
      * Reads and sends; on the desk's thread. The call is completed, unless this throws.
      *
-     * @param recent the answer of {@link RecentChanges} to this request
+     * @param recent the answer of {@link RecentChanges} to this request; asked only if the request can use it
      */
     public void send(
             ReadHistoryRequest request,
             MetadataImage image,
-            ReadHistoryReply recent,
+            Supplier<ReadHistoryReply> recent,
             StreamObserver<ReadHistoryReply> reply) {
         Pace pace = new Pace(reply, thread::hasMore);
         List<HistoryStart> starts = log.historyStarts();
@@ -109,10 +110,11 @@ public final class HistoryHandler {
      * Where the history begins, and its changes before {@code onDisk}. Saves of checkpoints can fill the disk's history within an hour, but
      * displace nothing from memory. Memory has neither the saves nor the effects on a given broker or resource.
      */
-    private static ReadHistoryReply before(HistoryStart onDisk, ReadHistoryRequest request, ReadHistoryReply recent) {
+    private static ReadHistoryReply before(HistoryStart onDisk, ReadHistoryRequest request, Supplier<ReadHistoryReply> memory) {
         boolean needsDisk =
                 request.hasBroker() || !request.getResource().isEmpty() || new HistoryFilter(request).acceptsSaves();
-        if (needsDisk || recent.getFirstOffset() >= onDisk.offset()) {
+        ReadHistoryReply recent = needsDisk ? null : memory.get();
+        if (recent == null || recent.getFirstOffset() >= onDisk.offset()) {
             return ReadHistoryReply.newBuilder()
                     .setFirstOffset(onDisk.offset())
                     .setFirstTimestampMs(onDisk.timestampMs())

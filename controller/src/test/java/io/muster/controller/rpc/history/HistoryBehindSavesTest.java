@@ -111,7 +111,7 @@ class HistoryBehindSavesTest {
         MetadataImage image = rig.log.image();
         ReadHistoryReply.Builder whole = ReadHistoryReply.newBuilder();
         new HistoryHandler(logFrom(start))
-                .send(request.build(), image, recent.read(request.build(), image.nextOffset()), new StreamObserver<>() {
+                .send(request.build(), image, () -> recent.read(request.build(), image.nextOffset()), new StreamObserver<>() {
                     @Override
                     public void onNext(ReadHistoryReply piece) {
                         whole.mergeFrom(piece);
