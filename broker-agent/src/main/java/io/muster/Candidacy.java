@@ -36,15 +36,6 @@ import java.util.concurrent.TimeoutException;
  * @since 0.6.0
  */
 public final class Candidacy implements AutoCloseable {
-    /** For a member that only waits for the ownership. */
-    static final Workload WITHOUT_CALLS = new Workload() {
-        @Override
-        public void lead(Ownership ownership) {}
-
-        @Override
-        public void release(Ownership ownership, Duration timeLeft) {}
-    };
-
     private static final long SLICE_NS = 100_000_000;
 
     private final Agent agent;
