@@ -21,27 +21,15 @@ import java.util.stream.Collectors;
  * still counts, also after a failover or a restart. Thread-safe; only {@link #save} blocks.
  */
 final class VoterHeaps {
-    private static final SafeLogger LOG = SafeLogger.of(VoterHeaps.class);
-    private static final Pattern LINE = Pattern.compile("(?m)^(\\d{1,9}) (\\d{1,19}) (\\d{1,19})$");
 
     private final int self;
     private final Map<Integer, VoterHeap> heaps = new ConcurrentSkipListMap<>();
-    private final Path file;
-    private String saved = "";
+    private final TripleFile file;
 
     VoterHeaps(int self, long heapBytes, long startNumber, Path file) {
         this.self = self;
-        this.file = file;
-        try {
-            saved = Files.exists(file) ? SavedText.decode(SavedText.bytes(file)) : "";
-            LINE.matcher(saved)
-                    .results()
-                    .forEach(line -> heaps.put(
-                            Integer.parseInt(line.group(1)),
-                            heap(Long.parseLong(line.group(2)), Long.parseLong(line.group(3)))));
-        } catch (IOException | NumberFormatException e) {
-            LOG.warn("Could not read {}; the other voters will report their heaps again: {}", file, e.toString());
-        }
+        this.file = new TripleFile(file);
+        this.file.read(line -> heaps.put(line.node(), heap(line.first(), line.second())), "the other voters will report their heaps again");
         heaps.put(self, heap(heapBytes, startNumber));
     }
 
@@ -78,19 +66,9 @@ final class VoterHeaps {
     }
 
     /** Writes the file if it is out of date. */
-    synchronized void save() {
-        String text = heaps.entrySet().stream()
+    void save() {
+        file.save(heaps.entrySet().stream()
                 .filter(entry -> entry.getKey() != self)
-                .map(entry -> entry.getKey() + " " + entry.getValue().getMaxBytes() + " "
-                        + entry.getValue().getStartNumber() + "\n")
-                .collect(Collectors.joining());
-        if (!text.equals(saved)) {
-            try {
-                DurableFiles.write(file, text.getBytes(StandardCharsets.UTF_8));
-                saved = text;
-            } catch (IOException e) {
-                LOG.warn("Could not write {}, will retry: {}", file, e.toString());
-            }
-        }
+                .map(entry -> new TripleFile.Line(entry.getKey(), entry.getValue().getMaxBytes(), entry.getValue().getStartNumber())));
     }
 }
