@@ -17,6 +17,8 @@ import java.util.stream.Collectors;
  * a key has the prefix {@code MUSTER_}; {@code ${NAME}} in a value means any variable, by its exact name.
  */
 final class ConfigLayers {
+    static final String BY_PROGRAM = "given by the program";
+
     private static final int FILE = 100;
     private static final int ENVIRONMENT = 300;
     private static final int SYSTEM_PROPERTIES = 400;
@@ -100,7 +102,7 @@ final class ConfigLayers {
             }
             case ENVIRONMENT -> "environment " + key.environmentName();
             case SYSTEM_PROPERTIES -> "-D" + key.name();
-            default -> "given by the program";
+            default -> BY_PROGRAM;
         };
     }
 }

@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +33,11 @@ public final class NodeConfigReader {
     private final ConfigProblems problems;
     private final ConfigDraft draft;
 
-    private NodeConfigReader(@Nullable Path file) {
+    /** Null if the program adds no tags. */
+    private final @Nullable Function<Map<String, String>, String> brokerTags;
+
+    private NodeConfigReader(@Nullable Path file, @Nullable Function<Map<String, String>, String> brokerTags) {
+        this.brokerTags = brokerTags;
         this.file = file;
         this.problems = new ConfigProblems(file == null ? "The configuration of this program" : file.toString());
         this.draft = new ConfigDraft(problems);
@@ -53,7 +58,19 @@ public final class NodeConfigReader {
      * @throws io.muster.error.MusterException INVALID_ARGUMENT that names every problem found, one line each
      */
     public static NodeConfig read(Map<String, String> values) {
-        return new NodeConfigReader(null).read(System.getenv(), systemProperties(), values);
+        return new NodeConfigReader(null, null).read(System.getenv(), systemProperties(), values);
+    }
+
+    /**
+     * As {@link #read(Path, Map)}, for a program that may have no file, and may add tags.
+     *
+     * @param brokerTags makes the value of {@code broker.tags} from the configured tags; called only on a broker
+     */
+    public static NodeConfig read(
+            @Nullable Path file,
+            Map<String, String> overrides,
+            @Nullable Function<Map<String, String>, String> brokerTags) {
+        return new NodeConfigReader(file, brokerTags).read(System.getenv(), systemProperties(), overrides);
     }
 
     private static Map<String, String> systemProperties() {
@@ -75,7 +92,7 @@ public final class NodeConfigReader {
             Map<String, String> environment,
             Map<String, String> systemProperties,
             Map<String, String> overrides) {
-        return new NodeConfigReader(file).read(environment, systemProperties, overrides);
+        return new NodeConfigReader(file, null).read(environment, systemProperties, overrides);
     }
 
     private NodeConfig read(
@@ -86,7 +103,7 @@ public final class NodeConfigReader {
         }
         String fileName = file == null ? "the program" : String.valueOf(file.getFileName());
         lines.forEach((name, line) -> checkKnown(name, fileName + ":" + line.line()));
-        overrides.keySet().forEach(name -> checkKnown(name, "given by the program"));
+        overrides.keySet().forEach(name -> checkKnown(name, ConfigLayers.BY_PROGRAM));
         ConfigLayers layers = new ConfigLayers(fileName, lines, environment, systemProperties, overrides);
         ConfigKeys.all().stream()
                 .filter(key -> !key.equals(NodeKeys.CLUSTER_NAME))
@@ -102,6 +119,10 @@ public final class NodeConfigReader {
         requireKeys();
 
         Set<Role> roles = draft.find(NodeKeys.PROCESS_ROLES).orElse(EnumSet.noneOf(Role.class));
+        if (brokerTags != null && roles.contains(Role.BROKER) && problems.isEmpty()) {
+            String tags = brokerTags.apply(draft.find(BrokerKeys.TAGS).orElse(Map.of()));
+            draft.put(BrokerKeys.TAGS, new ConfigLayers.Written(tags, ConfigLayers.BY_PROGRAM));
+        }
         new TopologyChecks(draft, roles).run();
         new SecurityChecks(draft, roles).run();
         new RegistrationChecks(draft).run();
