@@ -1,8 +1,5 @@
 package io.muster.voter;
 
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.ScheduledExecutorService;
-import io.muster.logging.SafeLogger;
 import io.muster.controller.decide.Command;
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
@@ -15,11 +12,14 @@ import io.muster.controller.decide.membership.UnfenceBroker;
 import io.muster.controller.decide.resource.CreateResource;
 import io.muster.log.v1.Batch;
 import io.muster.log.v1.CauseKind;
+import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.record.LogCodec;
 import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.Registration;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Decides one failover on a scratch image, so that the JVM has loaded the allocator before a real one. A standby voter would otherwise load
@@ -35,7 +35,8 @@ final class FailoverWarmUp {
     /** Runs it once, when its turn has come. A failure only leaves the classes unloaded. */
     static void runWhenDue(WarmUpTurn turn, LogView view, ScheduledExecutorService executor) {
         if (view.leaderId() < 0 || !turn.isDue(view.image())) {
-            var unused = executor.schedule(() -> runWhenDue(turn, view, executor), WarmUpTurn.POLL_MS, TimeUnit.MILLISECONDS);
+            var unused = executor.schedule(
+                    () -> runWhenDue(turn, view, executor), WarmUpTurn.POLL_MS, TimeUnit.MILLISECONDS);
             return;
         }
         try {

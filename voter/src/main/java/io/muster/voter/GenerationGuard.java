@@ -34,7 +34,10 @@ final class GenerationGuard implements AutoCloseable {
             new Periodic("the check for a newer generation", this::poll, () -> GenerationWatch.ROUND_MS);
 
     /** @param ask asks a node who it is */
-    GenerationGuard(VoterPlace place, LogView view, ControllerThreads controller,
+    GenerationGuard(
+            VoterPlace place,
+            LogView view,
+            ControllerThreads controller,
             Function<HostPort, CompletableFuture<Optional<DescribeNodeReply>>> ask) {
         this.nodeId = place.config().nodeId();
         this.storage = place.storage();
@@ -42,7 +45,8 @@ final class GenerationGuard implements AutoCloseable {
         this.view = view;
         this.controller = controller;
         List<HostPort> servers = place.config().otherServers();
-        this.watch = new GenerationWatch(new GenerationEvidence(storage, servers, view::image), servers, ask::apply, this::stopFor);
+        this.watch = new GenerationWatch(
+                new GenerationEvidence(storage, servers, view::image), servers, ask::apply, this::stopFor);
     }
 
     /** Takes registrations and replies from the beginning, also before {@link #start}. */
@@ -64,7 +68,9 @@ final class GenerationGuard implements AutoCloseable {
             return view.leaderId() < 0 || view.leaderId() == nodeId;
         }
         BrokerLiveness seen = controller.runtime().liveness().view(broker.id(), System.nanoTime());
-        return broker.isFenced() || !seen.hasSession() || seen.lastContactMs() > view.image().longestSessionTimeoutMs();
+        return broker.isFenced()
+                || !seen.hasSession()
+                || seen.lastContactMs() > view.image().longestSessionTimeoutMs();
     }
 
     private void stopFor(NewerGeneration newer) {

@@ -57,6 +57,9 @@ final class LogView {
     }
 
     Optional<HostPort> raftOf(int node) {
-        return log.voters().stream().filter(voter -> voter.id() == node).findFirst().map(Voter::endpoint);
+        return log.voters().stream()
+                .filter(voter -> voter.id() == node)
+                .findFirst()
+                .map(Voter::endpoint);
     }
 }

@@ -5,7 +5,6 @@ import io.muster.controller.runtime.ControllerRuntime;
 import io.muster.rpc.v1.ConnectionPath;
 import io.muster.task.Periodic;
 import io.muster.voter.peers.OtherVotersClient;
-import io.muster.voter.peers.PeerDirectory;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.BiConsumer;

@@ -1,20 +1,10 @@
 package io.muster.voter;
 
-import io.muster.config.Voter;
 import io.muster.controller.liveness.VoterSigns;
-import io.muster.metadata.log.VoterSeat;
-import io.muster.net.HostPort;
 import io.muster.quorum.engine.RatisMetadataLog;
 import io.muster.voter.peers.LeaderWatch;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
-import java.util.function.BooleanSupplier;
-import java.util.function.IntFunction;
-import java.util.function.IntSupplier;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The signs of life of the other voters that this one sees, for the controller. Thread-safe. */

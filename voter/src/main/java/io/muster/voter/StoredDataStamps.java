@@ -2,18 +2,10 @@ package io.muster.voter;
 
 import io.muster.controller.lease.DataStamps;
 import io.muster.controller.lease.DataStamps.Stamp;
-import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.MetadataImage;
-import io.muster.metadata.storage.DurableFiles;
 import io.muster.task.Periodic;
-import io.muster.text.SavedText;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /** Keeps a voter's {@link DataStamps} in a file, so that they survive a restart of the whole cluster. Thread-safe. */
 final class StoredDataStamps implements AutoCloseable {
@@ -31,7 +23,9 @@ final class StoredDataStamps implements AutoCloseable {
         this.file = new TripleFile(file);
         this.stamps = stamps;
         this.image = image;
-        this.file.read(line -> stamps.add(new Stamp(line.node(), line.first(), line.second())), "the running brokers will report their stamps again");
+        this.file.read(
+                line -> stamps.add(new Stamp(line.node(), line.first(), line.second())),
+                "the running brokers will report their stamps again");
     }
 
     /** Call it when the voter has loaded its log. */
@@ -42,7 +36,8 @@ final class StoredDataStamps implements AutoCloseable {
 
     private synchronized void save() {
         if (isRunning) {
-            file.save(stamps.retain(image.get()).stream().map(stamp -> new TripleFile.Line(stamp.broker(), stamp.brokerEpoch(), stamp.value())));
+            file.save(stamps.retain(image.get()).stream()
+                    .map(stamp -> new TripleFile.Line(stamp.broker(), stamp.brokerEpoch(), stamp.value())));
         }
     }
 

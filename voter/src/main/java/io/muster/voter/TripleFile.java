@@ -1,20 +1,15 @@
 package io.muster.voter;
 
-import io.muster.controller.lease.DataStamps;
-import io.muster.controller.lease.DataStamps.Stamp;
 import io.muster.logging.SafeLogger;
-import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.storage.DurableFiles;
-import io.muster.task.Periodic;
 import io.muster.text.SavedText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.function.Supplier;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**

@@ -26,7 +26,15 @@ final class VoterDescription {
     private final QuotaUpdater quota;
     private final LeaseService leases;
 
-    VoterDescription(VoterPlace place, RatisMetadataLog log, LogView view, VoterExchange exchange, PendingAddition addition, PeerDirectory peers, QuotaUpdater quota, LeaseService leases) {
+    VoterDescription(
+            VoterPlace place,
+            RatisMetadataLog log,
+            LogView view,
+            VoterExchange exchange,
+            PendingAddition addition,
+            PeerDirectory peers,
+            QuotaUpdater quota,
+            LeaseService leases) {
         this.storage = place.storage();
         this.quorumEndpoint = place.config().quorumEndpoint().toString();
         this.log = log;

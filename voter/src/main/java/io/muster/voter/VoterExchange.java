@@ -38,7 +38,11 @@ final class VoterExchange implements AutoCloseable {
 
     /** The parts that learn from the replies of other voters. */
     record Learners(
-            PeerDirectory peers, VoterAddresses addresses, GenerationWatch generations, QuotaUpdater quota, ExitingVoter exit) {}
+            PeerDirectory peers,
+            VoterAddresses addresses,
+            GenerationWatch generations,
+            QuotaUpdater quota,
+            ExitingVoter exit) {}
 
     private final StorageDirectory storage;
     private final HostPort listener;
@@ -52,7 +56,13 @@ final class VoterExchange implements AutoCloseable {
     private volatile @Nullable DescribeNodeReply settledFacts;
 
     /** @throws MusterException CORRUPT if the records of other voters cannot be read */
-    VoterExchange(VoterPlace place, RatisMetadataLog log, LogView view, OtherVotersClient connections, AutoJoin autoJoin, Learners learners) {
+    VoterExchange(
+            VoterPlace place,
+            RatisMetadataLog log,
+            LogView view,
+            OtherVotersClient connections,
+            AutoJoin autoJoin,
+            Learners learners) {
         NodeConfig config = place.config();
         this.storage = place.storage();
         this.listener = config.advertisedListener();
@@ -154,26 +164,28 @@ final class VoterExchange implements AutoCloseable {
         }
 
         @Override
-    public void onReply(HostPort server, Optional<DescribeNodeReply> reply) {
-        DescribeNodeReply own = diskFacts();
-        if (own.getRaftLogBlank()) { // a blank voter joins the newer generation
-            reply.ifPresent(node -> learners.generations().covered(server, node));
-        } else {
-            reply.ifPresent(node -> learners.generations().onReply(server, node));
+        public void onReply(HostPort server, Optional<DescribeNodeReply> reply) {
+            DescribeNodeReply own = diskFacts();
+            if (own.getRaftLogBlank()) { // a blank voter joins the newer generation
+                reply.ifPresent(node -> learners.generations().covered(server, node));
+            } else {
+                reply.ifPresent(node -> learners.generations().onReply(server, node));
+            }
+            Optional<DescribeNodeReply> peer = reply.filter(
+                    node -> node.getClusterId().equals(storage.identity().clusterId())
+                            && node.getGeneration() == storage.generation()
+                            && node.getRolesList().contains(Role.CONTROLLER.word())
+                            && !VoterClaims.answer(node).log().differsFrom(own.getStoredLogId()));
+            peer.ifPresent(node -> learners.peers().onReply(server, node));
+            // Until it is admitted, a blank node may only have a copy of that voter's config.
+            learners.addresses()
+                    .report(
+                            server,
+                            peer.filter(node -> !node.getRaftLogBlank()
+                                            || node.getVoterWaits().isEmpty())
+                                    .map(node -> new VoterSeat(
+                                            node.getRaftId(), node.getNodeId(), node.getQuorumEndpoint())));
         }
-        Optional<DescribeNodeReply> peer = reply.filter(
-                node -> node.getClusterId().equals(storage.identity().clusterId())
-                        && node.getGeneration() == storage.generation()
-                        && node.getRolesList().contains(Role.CONTROLLER.word())
-                        && !VoterClaims.answer(node).log().differsFrom(own.getStoredLogId()));
-        peer.ifPresent(node -> learners.peers().onReply(server, node));
-        // Until it is admitted, a blank node may only have a copy of that voter's config.
-        learners.addresses().report(
-                server,
-                peer.filter(node ->
-                                !node.getRaftLogBlank() || node.getVoterWaits().isEmpty())
-                        .map(node -> new VoterSeat(node.getRaftId(), node.getNodeId(), node.getQuorumEndpoint())));
-    }
 
         @Override
         public void onExitHeard(int voter) {

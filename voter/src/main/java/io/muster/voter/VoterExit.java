@@ -1,7 +1,6 @@
 package io.muster.voter;
 
 import io.muster.config.BrokerKeys;
-import io.muster.config.Voter;
 import io.muster.controller.lease.Promises;
 import io.muster.controller.runtime.ControllerThreads;
 import io.muster.logging.SafeLogger;
@@ -61,8 +60,9 @@ final class VoterExit {
             return;
         }
         Promises promises = controller.runtime().promises();
-        Supplier<List<Integer>> owing = () ->
-                promises.owingSaves(view.image()).stream().filter(id -> id != nodeId).toList();
+        Supplier<List<Integer>> owing = () -> promises.owingSaves(view.image()).stream()
+                .filter(id -> id != nodeId)
+                .toList();
         BooleanSupplier isNeeded = () -> !owing.get().isEmpty() && observeQuorum();
         // The other voters count only once they have answered.
         Duration forAnswers = log.seats().size() <= 2

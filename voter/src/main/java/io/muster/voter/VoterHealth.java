@@ -25,7 +25,12 @@ final class VoterHealth {
     /** Null before the log is loaded, and if it was blank. */
     private volatile @Nullable RenewalGate renewalGate;
 
-    VoterHealth(RatisMetadataLog log, LogView view, VoterAdmission admission, PendingAddition addition, ControllerThreads controller) {
+    VoterHealth(
+            RatisMetadataLog log,
+            LogView view,
+            VoterAdmission admission,
+            PendingAddition addition,
+            ControllerThreads controller) {
         this.log = log;
         this.view = view;
         this.admission = admission;

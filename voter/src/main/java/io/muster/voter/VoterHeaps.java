@@ -1,20 +1,12 @@
 package io.muster.voter;
 
 import io.muster.controller.decide.MetadataQuota;
-import io.muster.logging.SafeLogger;
-import io.muster.metadata.storage.DurableFiles;
 import io.muster.rpc.v1.VoterHeap;
-import io.muster.text.SavedText;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /**
  * The heap sizes of the voters, which set the metadata quota. Voters pass them on to each other and store them, so a voter that is down
@@ -29,7 +21,9 @@ final class VoterHeaps {
     VoterHeaps(int self, long heapBytes, long startNumber, Path file) {
         this.self = self;
         this.file = new TripleFile(file);
-        this.file.read(line -> heaps.put(line.node(), heap(line.first(), line.second())), "the other voters will report their heaps again");
+        this.file.read(
+                line -> heaps.put(line.node(), heap(line.first(), line.second())),
+                "the other voters will report their heaps again");
         heaps.put(self, heap(heapBytes, startNumber));
     }
 
@@ -69,6 +63,9 @@ final class VoterHeaps {
     void save() {
         file.save(heaps.entrySet().stream()
                 .filter(entry -> entry.getKey() != self)
-                .map(entry -> new TripleFile.Line(entry.getKey(), entry.getValue().getMaxBytes(), entry.getValue().getStartNumber())));
+                .map(entry -> new TripleFile.Line(
+                        entry.getKey(),
+                        entry.getValue().getMaxBytes(),
+                        entry.getValue().getStartNumber())));
     }
 }

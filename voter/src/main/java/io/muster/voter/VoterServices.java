@@ -35,7 +35,14 @@ final class VoterServices implements AutoCloseable {
     private final ClusterSampler sampler = new ClusterSampler(System.currentTimeMillis());
 
     /** @param cacheBytesMax limits the batches that the feed keeps */
-    VoterServices(VoterPlace place, RatisMetadataLog log, LogView view, ControllerRuntime controller, AskedVoters others, GenerationWatch generations, long cacheBytesMax) {
+    VoterServices(
+            VoterPlace place,
+            RatisMetadataLog log,
+            LogView view,
+            ControllerRuntime controller,
+            AskedVoters others,
+            GenerationWatch generations,
+            long cacheBytesMax) {
         String clusterId = place.storage().identity().clusterId();
         Channels channels = place.channels();
         this.controller = controller;
@@ -52,7 +59,8 @@ final class VoterServices implements AutoCloseable {
                         .filter(own -> own.isSharedSerial(subject))
                         .isPresent());
         this.status = new StatusService(summary, admin);
-        this.leases = new LeaseService(controller.promises(), clusterId, place.config().nodeId(), view::allVoters, System::nanoTime);
+        this.leases = new LeaseService(
+                controller.promises(), clusterId, place.config().nodeId(), view::allVoters, System::nanoTime);
     }
 
     List<BindableService> all() {

@@ -1,20 +1,15 @@
 package io.muster.voter;
 
-import org.junit.jupiter.api.AfterEach;
-import io.muster.metadata.image.MetadataImage;
-import io.muster.voter.peers.PeerDirectory;
-import io.muster.voter.peers.OtherVotersClient;
-import java.util.Set;
-import io.grpc.Channel;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.Channel;
 import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
 import io.muster.client.locate.NodeQuestions;
 import io.muster.client.transport.Channels;
-import io.muster.client.transport.OpenChannels;
 import io.muster.config.Role;
 import io.muster.config.Voter;
+import io.muster.metadata.image.MetadataImage;
 import io.muster.net.HostPort;
 import io.muster.node.rpc.NodeService;
 import io.muster.node.rpc.RpcServer;
@@ -24,14 +19,18 @@ import io.muster.quorum.admission.VoterClaim;
 import io.muster.rpc.v1.DescribeNodeReply;
 import io.muster.rpc.v1.DescribeNodeRequest;
 import io.muster.rpc.v1.NodeServiceGrpc;
+import io.muster.voter.peers.OtherVotersClient;
+import io.muster.voter.peers.PeerDirectory;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class PeerLogsTest {
@@ -69,7 +68,8 @@ class PeerLogsTest {
                 server -> CompletableFuture.completedFuture(Optional.empty()),
                 "ours",
                 1,
-                new PeerDirectory.Seeds(new HostPort("127.0.0.1", 1), servers, Set.of(1, 2, 3), voter -> Optional.empty()),
+                new PeerDirectory.Seeds(
+                        new HostPort("127.0.0.1", 1), servers, Set.of(1, 2, 3), voter -> Optional.empty()),
                 Set::of,
                 () -> MetadataImage.EMPTY);
         return new PeerLogs(new NodeQuestions(channels), peers, connections, new PlainAsker());
@@ -92,13 +92,12 @@ class PeerLogsTest {
             return builder;
         });
         try (RpcServer server = RpcServer.open(
-                        new InetSocketAddress("127.0.0.1", 0),
-                        List.of(new NodeService(asked -> reply)),
-                        builder -> {})) {
+                new InetSocketAddress("127.0.0.1", 0), List.of(new NodeService(asked -> reply)), builder -> {})) {
             var address = new HostPort("127.0.0.1", server.port());
             PeerLogs logs = logs(counted, List.of(address));
             Channel open = connections.connectTo(address).orElseThrow();
-            assertThat(new NodeQuestions(Channels.plain()).ask(open, 30_000, DescribeNodeRequest.getDefaultInstance())).isPresent();
+            assertThat(new NodeQuestions(Channels.plain()).ask(open, 30_000, DescribeNodeRequest.getDefaultInstance()))
+                    .isPresent();
             VoterClaim own = new VoterClaim(1, "ours", "directory", 1, "run", VoterPosition.NONE, "1", 0, true);
             for (int i = 0; i < 3; i++) {
                 logs.ask(new Voter(2, address), own, true).toCompletableFuture().get(30, TimeUnit.SECONDS);

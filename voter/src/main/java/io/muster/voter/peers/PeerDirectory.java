@@ -1,11 +1,11 @@
 package io.muster.voter.peers;
 
-import io.muster.node.config.NodeConfig;
-import io.muster.config.Voter;
 import io.muster.config.Role;
+import io.muster.config.Voter;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.net.HostPort;
+import io.muster.node.config.NodeConfig;
 import io.muster.rpc.v1.ControllerNotice;
 import io.muster.rpc.v1.DescribeNodeReply;
 import io.muster.task.ExponentialBackoff;

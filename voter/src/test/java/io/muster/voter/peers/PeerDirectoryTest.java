@@ -1,8 +1,8 @@
 package io.muster.voter.peers;
 
-import io.muster.config.Voter;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.config.Voter;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.net.HostPort;
 import io.muster.rpc.v1.DescribeNodeReply;
@@ -79,7 +79,11 @@ class PeerDirectoryTest {
 
     @Test
     void whatAdmissionFindsIsNotAnnounced() {
-        peers.onSurveyed(SEED, Optional.of(voter(2).setClusterId("theirs").setAdvertisedListener("seed:1").build()));
+        peers.onSurveyed(
+                SEED,
+                Optional.of(voter(2).setClusterId("theirs")
+                        .setAdvertisedListener("seed:1")
+                        .build()));
         peers.onAsked(2, SEED, true);
 
         assertThat(peers.isOwnListener(2, SEED)).isTrue();

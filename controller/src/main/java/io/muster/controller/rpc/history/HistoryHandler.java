@@ -1,6 +1,5 @@
 package io.muster.controller.rpc.history;
 
-import java.util.function.Supplier;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.muster.controller.decide.KnownResources;
@@ -22,6 +21,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * Where history is read: one reader at a time, because each holds an image and a stretch of the log, on a thread of its own
@@ -110,7 +110,8 @@ public final class HistoryHandler {
      * Where the history begins, and its changes before {@code onDisk}. Saves of checkpoints can fill the disk's history within an hour, but
      * displace nothing from memory. Memory has neither the saves nor the effects on a given broker or resource.
      */
-    private static ReadHistoryReply before(HistoryStart onDisk, ReadHistoryRequest request, Supplier<ReadHistoryReply> memory) {
+    private static ReadHistoryReply before(
+            HistoryStart onDisk, ReadHistoryRequest request, Supplier<ReadHistoryReply> memory) {
         boolean needsDisk =
                 request.hasBroker() || !request.getResource().isEmpty() || new HistoryFilter(request).acceptsSaves();
         ReadHistoryReply recent = needsDisk ? null : memory.get();

@@ -111,20 +111,24 @@ class HistoryBehindSavesTest {
         MetadataImage image = rig.log.image();
         ReadHistoryReply.Builder whole = ReadHistoryReply.newBuilder();
         new HistoryHandler(logFrom(start))
-                .send(request.build(), image, () -> recent.read(request.build(), image.nextOffset()), new StreamObserver<>() {
-                    @Override
-                    public void onNext(ReadHistoryReply piece) {
-                        whole.mergeFrom(piece);
-                    }
+                .send(
+                        request.build(),
+                        image,
+                        () -> recent.read(request.build(), image.nextOffset()),
+                        new StreamObserver<>() {
+                            @Override
+                            public void onNext(ReadHistoryReply piece) {
+                                whole.mergeFrom(piece);
+                            }
 
-                    @Override
-                    public void onError(Throwable error) {
-                        throw new AssertionError(error);
-                    }
+                            @Override
+                            public void onError(Throwable error) {
+                                throw new AssertionError(error);
+                            }
 
-                    @Override
-                    public void onCompleted() {}
-                });
+                            @Override
+                            public void onCompleted() {}
+                        });
         return whole.build();
     }
 

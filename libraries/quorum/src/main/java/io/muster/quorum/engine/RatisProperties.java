@@ -1,7 +1,7 @@
 package io.muster.quorum.engine;
 
-import io.muster.quorum.leadership.SnapshotChunks;
 import io.muster.quorum.QuorumSettings;
+import io.muster.quorum.leadership.SnapshotChunks;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.List;
