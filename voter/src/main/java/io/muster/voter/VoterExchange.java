@@ -71,7 +71,12 @@ final class VoterExchange implements AutoCloseable {
         this.view = view;
         this.autoJoin = autoJoin;
         this.learners = learners;
-        this.peerLogs = new PeerLogs(new NodeQuestions(place.channels()), learners.peers(), connections, new Asker());
+        this.peerLogs = new PeerLogs(
+                new NodeQuestions(place.channels()),
+                learners.peers(),
+                connections::openTo,
+                connections::connectTo,
+                new Asker());
         this.admission =
                 new VoterAdmission(storage, log.raftId(), config.clusterName().orElse(""), config.voters(), peerLogs);
     }

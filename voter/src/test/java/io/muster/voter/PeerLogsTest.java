@@ -7,6 +7,7 @@ import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
 import io.muster.client.locate.NodeQuestions;
 import io.muster.client.transport.Channels;
+import io.muster.client.transport.OpenChannels;
 import io.muster.config.Role;
 import io.muster.config.Voter;
 import io.muster.metadata.image.MetadataImage;
@@ -19,7 +20,6 @@ import io.muster.quorum.admission.VoterClaim;
 import io.muster.rpc.v1.DescribeNodeReply;
 import io.muster.rpc.v1.DescribeNodeRequest;
 import io.muster.rpc.v1.NodeServiceGrpc;
-import io.muster.voter.peers.OtherVotersClient;
 import io.muster.voter.peers.PeerDirectory;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -30,12 +30,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterEach;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 class PeerLogsTest {
-    private final OtherVotersClient connections = new OtherVotersClient(
-            Channels.plain(), "ours", Set::of, Set::of, voter -> Optional.empty(), List.of(), System::nanoTime);
+    private static final Function<HostPort, Optional<Channel>> NONE = server -> Optional.empty();
 
     private static final class PlainAsker implements PeerLogs.Asker {
         @Override
@@ -63,7 +62,11 @@ class PeerLogsTest {
         }
     }
 
-    private PeerLogs logs(Channels channels, List<HostPort> servers) {
+    private static PeerLogs logs(
+            Channels channels,
+            List<HostPort> servers,
+            Function<HostPort, Optional<Channel>> open,
+            Function<HostPort, Optional<Channel>> connect) {
         var peers = new PeerDirectory(
                 server -> CompletableFuture.completedFuture(Optional.empty()),
                 "ours",
@@ -72,12 +75,7 @@ class PeerLogsTest {
                         new HostPort("127.0.0.1", 1), servers, Set.of(1, 2, 3), voter -> Optional.empty()),
                 Set::of,
                 () -> MetadataImage.EMPTY);
-        return new PeerLogs(new NodeQuestions(channels), peers, connections, new PlainAsker());
-    }
-
-    @AfterEach
-    void close() {
-        connections.close();
+        return new PeerLogs(new NodeQuestions(channels), peers, open, connect, new PlainAsker());
     }
 
     @Test
@@ -92,12 +90,12 @@ class PeerLogsTest {
             return builder;
         });
         try (RpcServer server = RpcServer.open(
-                new InetSocketAddress("127.0.0.1", 0), List.of(new NodeService(asked -> reply)), builder -> {})) {
+                        new InetSocketAddress("127.0.0.1", 0),
+                        List.of(new NodeService(asked -> reply)),
+                        builder -> {});
+                var open = new OpenChannels(Channels.plain())) {
             var address = new HostPort("127.0.0.1", server.port());
-            PeerLogs logs = logs(counted, List.of(address));
-            Channel open = connections.connectTo(address).orElseThrow();
-            assertThat(new NodeQuestions(Channels.plain()).ask(open, 30_000, DescribeNodeRequest.getDefaultInstance()))
-                    .isPresent();
+            PeerLogs logs = logs(counted, List.of(address), at -> Optional.of(open.to(at)), NONE);
             VoterClaim own = new VoterClaim(1, "ours", "directory", 1, "run", VoterPosition.NONE, "1", 0, true);
             for (int i = 0; i < 3; i++) {
                 logs.ask(new Voter(2, address), own, true).toCompletableFuture().get(30, TimeUnit.SECONDS);
@@ -119,11 +117,12 @@ class PeerLogsTest {
             return builder;
         });
         try (RpcServer second = voter(2, listeners);
-                RpcServer third = voter(3, listeners)) {
+                RpcServer third = voter(3, listeners);
+                var lasting = new OpenChannels(Channels.plain())) {
             List<HostPort> servers =
                     List.of(new HostPort("127.0.0.1", second.port()), new HostPort("127.0.0.1", third.port()));
             listeners.putAll(Map.of(2, servers.get(0), 3, servers.get(1)));
-            PeerLogs logs = logs(counted, servers);
+            PeerLogs logs = logs(counted, servers, NONE, at -> Optional.of(lasting.to(at)));
 
             assertThat(logs.everybody()).hasSize(2);
             assertThat(ask(logs, 2).nodeId()).isEqualTo(2);
@@ -165,7 +164,7 @@ class PeerLogsTest {
         };
         try (RpcServer server = RpcServer.open(new InetSocketAddress("127.0.0.1", 0), List.of(silent), builder -> {})) {
             var address = new HostPort("127.0.0.1", server.port());
-            PeerLogs logs = logs(Channels.plain(), List.of(address));
+            PeerLogs logs = logs(Channels.plain(), List.of(address), NONE, NONE);
             var answers = CompletableFuture.supplyAsync(logs::everybodyEvenIfSlow);
             Context question = asked.get(30, TimeUnit.SECONDS);
 
