@@ -12,20 +12,39 @@ import io.muster.controller.decide.membership.UnfenceBroker;
 import io.muster.controller.decide.resource.CreateResource;
 import io.muster.log.v1.Batch;
 import io.muster.log.v1.CauseKind;
+import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.record.LogCodec;
 import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.Registration;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Decides one failover on a scratch image, so that the JVM has loaded the allocator before a real one. A standby voter would otherwise load
  * it while partitions have no leader. Not thread-safe.
  */
 final class FailoverWarmUp {
+    private static final SafeLogger LOG = SafeLogger.of(FailoverWarmUp.class);
+
     private MetadataImage image = MetadataImage.EMPTY;
 
     private FailoverWarmUp() {}
+
+    /** Runs it once, when its turn has come. A failure only leaves the classes unloaded. */
+    static void runWhenDue(WarmUpTurn turn, LogView view, ScheduledExecutorService executor) {
+        if (view.leaderId() < 0 || !turn.isDue(view.image())) {
+            var unused = executor.schedule(
+                    () -> runWhenDue(turn, view, executor), WarmUpTurn.POLL_MS, TimeUnit.MILLISECONDS);
+            return;
+        }
+        try {
+            run();
+        } catch (RuntimeException e) {
+            LOG.warn("The failover warm-up failed, so this voter's first failover may be slower", e);
+        }
+    }
 
     /** Returns the scratch image after the death of broker 1. */
     static MetadataImage run() {

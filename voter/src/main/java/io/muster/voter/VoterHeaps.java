@@ -1,47 +1,29 @@
 package io.muster.voter;
 
 import io.muster.controller.decide.MetadataQuota;
-import io.muster.logging.SafeLogger;
-import io.muster.metadata.storage.DurableFiles;
 import io.muster.rpc.v1.VoterHeap;
-import io.muster.text.SavedText;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /**
  * The heap sizes of the voters, which set the metadata quota. Voters pass them on to each other and store them, so a voter that is down
  * still counts, also after a failover or a restart. Thread-safe; only {@link #save} blocks.
  */
 final class VoterHeaps {
-    private static final SafeLogger LOG = SafeLogger.of(VoterHeaps.class);
-    private static final Pattern LINE = Pattern.compile("(?m)^(\\d{1,9}) (\\d{1,19}) (\\d{1,19})$");
 
     private final int self;
     private final Map<Integer, VoterHeap> heaps = new ConcurrentSkipListMap<>();
-    private final Path file;
-    private String saved = "";
+    private final TripleFile file;
 
     VoterHeaps(int self, long heapBytes, long startNumber, Path file) {
         this.self = self;
-        this.file = file;
-        try {
-            saved = Files.exists(file) ? SavedText.decode(SavedText.bytes(file)) : "";
-            LINE.matcher(saved)
-                    .results()
-                    .forEach(line -> heaps.put(
-                            Integer.parseInt(line.group(1)),
-                            heap(Long.parseLong(line.group(2)), Long.parseLong(line.group(3)))));
-        } catch (IOException | NumberFormatException e) {
-            LOG.warn("Could not read {}; the other voters will report their heaps again: {}", file, e.toString());
-        }
+        this.file = new TripleFile(file);
+        this.file.read(
+                line -> heaps.put(line.node(), heap(line.first(), line.second())),
+                "the other voters will report their heaps again");
         heaps.put(self, heap(heapBytes, startNumber));
     }
 
@@ -78,19 +60,12 @@ final class VoterHeaps {
     }
 
     /** Writes the file if it is out of date. */
-    synchronized void save() {
-        String text = heaps.entrySet().stream()
+    void save() {
+        file.save(heaps.entrySet().stream()
                 .filter(entry -> entry.getKey() != self)
-                .map(entry -> entry.getKey() + " " + entry.getValue().getMaxBytes() + " "
-                        + entry.getValue().getStartNumber() + "\n")
-                .collect(Collectors.joining());
-        if (!text.equals(saved)) {
-            try {
-                DurableFiles.write(file, text.getBytes(StandardCharsets.UTF_8));
-                saved = text;
-            } catch (IOException e) {
-                LOG.warn("Could not write {}, will retry: {}", file, e.toString());
-            }
-        }
+                .map(entry -> new TripleFile.Line(
+                        entry.getKey(),
+                        entry.getValue().getMaxBytes(),
+                        entry.getValue().getStartNumber())));
     }
 }
