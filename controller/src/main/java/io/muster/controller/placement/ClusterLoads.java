@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * The weight of each partition with its reported load, and the totals of each broker when all moves are done. A co-located partition adds
  * its weight to its anchor. Not thread-safe; lives for one decision or query.
  */
-final class ClusterLoads {
+final class ClusterLoads implements ReplicaMoves.Loads {
     /** Converts a weight to normal partitions. */
     static final double UNIT = 1.0 / LoadSteps.NORMAL / LoadSteps.NORMAL;
 
@@ -83,11 +83,9 @@ final class ClusterLoads {
         }
     }
 
-    /**
-     * Negative if {@code a} is a better destination than {@code b} for the replica on {@code from}. For a normal partition, brokers within
-     * the tolerance are equal, so that the caller can keep its resource spread.
-     */
-    int compareDestinations(ReplicaTable table, int partition, int from, int a, int b) {
+    /** For a normal partition, brokers within the tolerance are equal, so that the caller can keep its resource spread. */
+    @Override
+    public int compareDestinations(ReplicaTable table, int partition, int from, int a, int b) {
         LoadTotals totals = isPreferred(table, partition, from) ? led : held;
         long weight = weight(table, partition);
         double onA = totals.plannedLevelWith(weight, a);

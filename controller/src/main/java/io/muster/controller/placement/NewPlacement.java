@@ -46,10 +46,45 @@ public final class NewPlacement {
             table.fill(p, lists, p * resource.replicationFactor());
         }
         if (resource.affinity().isApart()) {
-            Separation.apply(image, table, first, fairShares);
+            separate(image, table, first, fairShares);
         }
         new LeaderOrder(table, fairShares).even(Integer.MAX_VALUE);
         return table;
+    }
+
+    /**
+     * Moves new partitions that were placed without regard to others.
+     *
+     * @param first the number of the first of them
+     */
+    private static void separate(MetadataImage image, ReplicaTable table, int first, FairShares fairShares) {
+        for (int p = 0; p < table.partitions(); p++) {
+            int position = p;
+            Separation.avoidedByNew(image, table.resource(), first + p, table.brokers())
+                    .ifPresent(avoided -> table.avoid(position, avoided));
+        }
+        ReplicaMoves moves = new ReplicaMoves(table, fairShares, new ReplicaMoves.MoveSink() {
+            @Override
+            public boolean hasRoom() {
+                return true;
+            }
+
+            @Override
+            public boolean accepts(int broker) {
+                return table.replicas(broker) < table.brokers().room(broker);
+            }
+
+            @Override
+            public boolean move(ReplicaTable moved, int partition, int from, int to) {
+                return true; // the table is all that there is yet
+            }
+        });
+        for (int i = 0; i < table.width(); i++) {
+            moves.separate(); // one replica of each partition
+            table.thaw();
+        }
+        moves.even();
+        table.thaw();
     }
 
     private NewPlacement(Resource resource, BrokerIndex brokers, FairShares fairShares) {

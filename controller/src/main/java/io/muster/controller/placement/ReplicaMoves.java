@@ -27,7 +27,7 @@ final class ReplicaMoves {
     private final ReplicaTable table;
     private final FairShares fairShares;
     private final MoveSink sink;
-    private final @Nullable ClusterLoads loads;
+    private final @Nullable Loads loads;
     private int @Nullable [][] byBroker;
     /** By source and destination. */
     private final Map<Long, Searches> searches = new HashMap<>();
@@ -51,12 +51,18 @@ final class ReplicaMoves {
         boolean move(ReplicaTable table, int partition, int from, int to);
     }
 
+    /** Orders destinations by the loads that brokers report. */
+    interface Loads {
+        /** Negative if {@code a} is a better destination than {@code b} for the replica on {@code from}. */
+        int compareDestinations(ReplicaTable table, int partition, int from, int a, int b);
+    }
+
     ReplicaMoves(ReplicaTable table, FairShares fairShares, MoveSink sink) {
         this(table, fairShares, sink, null);
     }
 
     /** @param loads if present, a replica that must move goes to a broker with the least load; the fair shares only break ties */
-    ReplicaMoves(ReplicaTable table, FairShares fairShares, MoveSink sink, @Nullable ClusterLoads loads) {
+    ReplicaMoves(ReplicaTable table, FairShares fairShares, MoveSink sink, @Nullable Loads loads) {
         this.loads = loads;
         this.table = table;
         this.fairShares = fairShares;

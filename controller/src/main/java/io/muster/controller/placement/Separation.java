@@ -74,40 +74,10 @@ public final class Separation {
         return Arrays.stream(FinalReplicas.of(other)).map(brokers::indexOf);
     }
 
-    /**
-     * Moves new partitions that were placed without regard to others.
-     *
-     * @param first the number of the first of them
-     */
-    static void apply(MetadataImage image, ReplicaTable table, int first, FairShares fairShares) {
-        long otherId = other(image, table.resource()).map(Resource::id).orElse(0L);
-        for (int p = 0; p < table.partitions(); p++) {
-            int position = p;
-            image.partition(otherId, first + p)
-                    .ifPresent(other -> table.avoid(
-                            position, finalBrokers(other, table.brokers()).toArray()));
-        }
-        ReplicaMoves moves = new ReplicaMoves(table, fairShares, new ReplicaMoves.MoveSink() {
-            @Override
-            public boolean hasRoom() {
-                return true;
-            }
-
-            @Override
-            public boolean accepts(int broker) {
-                return table.replicas(broker) < table.brokers().room(broker);
-            }
-
-            @Override
-            public boolean move(ReplicaTable moved, int partition, int from, int to) {
-                return true; // the table is all that there is yet
-            }
-        });
-        for (int i = 0; i < table.width(); i++) {
-            moves.separate(); // one replica of each partition
-            table.thaw();
-        }
-        moves.even();
-        table.thaw();
+    /** The brokers that hold the partition which a new one is kept apart from; empty if there is no such partition. */
+    static Optional<int[]> avoidedByNew(MetadataImage image, Resource resource, int partition, BrokerIndex brokers) {
+        return other(image, resource)
+                .flatMap(other -> image.partition(other.id(), partition))
+                .map(other -> finalBrokers(other, brokers).toArray());
     }
 }

@@ -1,5 +1,7 @@
 package io.muster.controller.decide.handover;
 
+import io.muster.controller.placement.BrokerIndex;
+import java.util.OptionalInt;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.rpc.v1.ReplicaPosition;
@@ -51,14 +53,12 @@ public final class Candidates {
         return bySlot.keySet();
     }
 
-    /** The replica with the best position that may lead. If none is known, the choice is that of any durable partition. */
-    int best(PartitionTransitions transitions, PartitionState state) {
+    /** The replica with the best position that may lead; empty if none is known. */
+    OptionalInt best(BrokerIndex brokers, PartitionState state) {
         return bySlot.getOrDefault(state.slot(), List.of()).stream()
-                .filter(report ->
-                        report.hasPosition() && transitions.brokers().mayLeadAsLastResort(state, report.getBrokerId()))
+                .filter(report -> report.hasPosition() && brokers.mayLeadAsLastResort(state, report.getBrokerId()))
                 .mapToInt(ReplicaPosition::getBrokerId)
-                .findFirst()
-                .orElseGet(() -> transitions.lostCopies().bestRemaining(state));
+                .findFirst();
     }
 
     /** A clause for each of the first few replicated partitions; empty if there are none. */

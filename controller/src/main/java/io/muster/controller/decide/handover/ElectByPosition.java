@@ -59,7 +59,7 @@ public record ElectByPosition(List<ReplicaPosition> positions) implements Comman
         for (int slot : candidates.slots()) {
             PartitionState state = transitions.now(slot);
             int next = !transitions.isFull() && isWanted(image, state)
-                    ? candidates.best(transitions, state)
+                    ? transitions.lostCopies().bestRemaining(state, candidates)
                     : PartitionState.NONE;
             if (state.hasReplica(next)) {
                 transitions.lostCopies().electUnclean(state, next);

@@ -87,6 +87,11 @@ final class LostCopies {
         return transitions.elections().elect(Election.DATA_LOSS, s, NONE);
     }
 
+    /** Prefers the replica with the best reported position. */
+    int bestRemaining(PartitionState s, Candidates candidates) {
+        return candidates.best(transitions.brokers(), s).orElseGet(() -> bestRemaining(s));
+    }
+
     /**
      * Makes {@code next} the only ready replica of a durable partition that nobody leads or releases, and grants it unless it is paused
      * or parked. The data that only other brokers have is given up.

@@ -110,7 +110,7 @@ final class UncleanElection {
         if (!objection.isEmpty()) {
             return objection;
         }
-        int next = request.hasTo() ? request.getTo() : candidates.best(transitions, state);
+        int next = request.hasTo() ? request.getTo() : transitions.lostCopies().bestRemaining(state, candidates);
         if (next == NONE) {
             return "no running broker may lead it";
         }
