@@ -14,7 +14,7 @@ import io.muster.controller.decide.operation.StartOperation;
 import io.muster.controller.decide.resource.CreateResource;
 import io.muster.controller.forecast.InstantBrokers;
 import io.muster.controller.placement.AllocationLimits;
-import io.muster.controller.placement.ReplacementDelay;
+import io.muster.controller.placement.rules.ReplacementDelay;
 import io.muster.log.v1.Batch;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.OperationKind;

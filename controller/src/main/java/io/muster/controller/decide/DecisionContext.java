@@ -1,10 +1,8 @@
 package io.muster.controller.decide;
 
 import io.muster.controller.placement.AllocationLimits;
-import io.muster.controller.placement.BrokerIndex;
-import io.muster.controller.placement.CopyReports;
-import io.muster.controller.placement.Evidence;
-import io.muster.controller.placement.PlacementRules;
+import io.muster.controller.placement.rules.BrokerIndex;
+import io.muster.controller.placement.rules.PlacementRules;
 import io.muster.metadata.image.MetadataImage;
 
 /**

@@ -3,7 +3,7 @@ package io.muster.controller.duties;
 import io.muster.controller.decide.balance.Balance;
 import io.muster.controller.decide.balance.Throttle;
 import io.muster.controller.decide.cluster.TickClock;
-import io.muster.controller.placement.RecentFailures;
+import io.muster.controller.placement.rules.RecentFailures;
 import io.muster.controller.submit.Errors;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.Applied;

@@ -2,7 +2,7 @@ package io.muster.controller.duties;
 
 import io.muster.controller.placement.AllocationLimits;
 import io.muster.controller.placement.MoveBudget;
-import io.muster.controller.placement.RecentFailures;
+import io.muster.controller.placement.rules.RecentFailures;
 import io.muster.metadata.image.MetadataImage;
 
 /**

@@ -1,7 +1,7 @@
 package io.muster.controller.duties;
 
 import io.muster.controller.decide.operation.AdvanceOperations;
-import io.muster.controller.placement.RecentFailures;
+import io.muster.controller.placement.rules.RecentFailures;
 import io.muster.controller.submit.Errors;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.MetadataImage;

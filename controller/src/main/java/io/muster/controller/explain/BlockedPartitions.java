@@ -2,9 +2,9 @@ package io.muster.controller.explain;
 
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.need.Reasons;
-import io.muster.controller.placement.Blocker;
-import io.muster.controller.placement.RecentFailures;
-import io.muster.controller.placement.ReplicaId;
+import io.muster.controller.placement.rules.Blocker;
+import io.muster.controller.placement.rules.RecentFailures;
+import io.muster.controller.placement.rules.ReplicaId;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.muster.controller.explain;
 
 import io.muster.controller.decide.Sentences;
-import io.muster.controller.placement.Blocker;
-import io.muster.controller.placement.Handlers;
+import io.muster.controller.placement.rules.Blocker;
+import io.muster.controller.placement.rules.Handlers;
 import io.muster.log.v1.ResourceCopies;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;

@@ -2,9 +2,9 @@ package io.muster.controller.explain;
 
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.Sentences;
-import io.muster.controller.placement.Blocker;
-import io.muster.controller.placement.BrokerIndex;
-import io.muster.controller.placement.BrokerUse;
+import io.muster.controller.placement.rules.Blocker;
+import io.muster.controller.placement.rules.BrokerIndex;
+import io.muster.controller.placement.rules.BrokerUse;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.resource.Resource;

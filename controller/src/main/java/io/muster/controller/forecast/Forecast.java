@@ -17,7 +17,7 @@ import io.muster.controller.decide.operation.StartOperation;
 import io.muster.controller.decide.resource.AlterResource;
 import io.muster.controller.decide.resource.CreateResource;
 import io.muster.controller.decide.resource.SetPolicy;
-import io.muster.controller.placement.ReplacementDelay;
+import io.muster.controller.placement.rules.ReplacementDelay;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.metadata.image.MetadataImage;

@@ -6,7 +6,7 @@ import io.muster.controller.decide.handover.ExpiredLease;
 import io.muster.controller.decide.handover.LeaseOver;
 import io.muster.controller.decide.handover.ReportReady;
 import io.muster.controller.decide.handover.ReportReleased;
-import io.muster.controller.placement.Handlers;
+import io.muster.controller.placement.rules.Handlers;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;

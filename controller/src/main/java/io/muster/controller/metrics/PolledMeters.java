@@ -3,7 +3,7 @@ package io.muster.controller.metrics;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.muster.controller.placement.Dormancy;
+import io.muster.controller.placement.election.Dormancy;
 import io.muster.controller.runtime.ControllerRuntime;
 import io.muster.log.v1.BrokerState;
 import io.muster.metadata.image.MetadataImage;

@@ -1,6 +1,6 @@
 package io.muster.controller.observed;
 
-import io.muster.controller.placement.RecentFailures.Trust;
+import io.muster.controller.placement.rules.RecentFailures.Trust;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.task.ExponentialBackoff;

@@ -1,6 +1,6 @@
 package io.muster.controller.observed;
 
-import io.muster.controller.placement.ReplicaId;
+import io.muster.controller.placement.rules.ReplicaId;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.task.ExponentialBackoff;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.muster.controller.observed;
 
-import io.muster.controller.placement.Blocker;
+import io.muster.controller.placement.rules.Blocker;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
 import java.util.function.BiPredicate;

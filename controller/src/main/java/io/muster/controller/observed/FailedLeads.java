@@ -1,7 +1,7 @@
 package io.muster.controller.observed;
 
 import io.muster.controller.decide.Sentences;
-import io.muster.controller.placement.RecentFailures.LeadFailures;
+import io.muster.controller.placement.rules.RecentFailures.LeadFailures;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;

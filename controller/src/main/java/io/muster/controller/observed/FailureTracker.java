@@ -1,9 +1,9 @@
 package io.muster.controller.observed;
 
-import io.muster.controller.placement.BrokerIndex;
-import io.muster.controller.placement.RecentFailures;
-import io.muster.controller.placement.ReplacementDelay;
-import io.muster.controller.placement.ReplicaId;
+import io.muster.controller.placement.rules.BrokerIndex;
+import io.muster.controller.placement.rules.RecentFailures;
+import io.muster.controller.placement.rules.ReplacementDelay;
+import io.muster.controller.placement.rules.ReplicaId;
 import io.muster.metadata.image.ImageDelta;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;

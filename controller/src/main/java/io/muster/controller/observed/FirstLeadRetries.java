@@ -1,10 +1,10 @@
 package io.muster.controller.observed;
 
-import static io.muster.controller.placement.RecentFailures.mayMoveForRetry;
+import static io.muster.controller.placement.rules.RecentFailures.mayMoveForRetry;
 import static io.muster.metadata.image.PartitionState.NONE;
 
-import io.muster.controller.placement.BrokerIndex;
-import io.muster.controller.placement.Candidacies;
+import io.muster.controller.placement.rules.BrokerIndex;
+import io.muster.controller.placement.rules.Candidacies;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.rpc.v1.NeverServed;

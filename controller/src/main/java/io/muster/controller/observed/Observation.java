@@ -1,12 +1,12 @@
 package io.muster.controller.observed;
 
 import io.muster.client.status.RolloutGates;
-import io.muster.controller.placement.Candidacies;
-import io.muster.controller.placement.Dormancy;
-import io.muster.controller.placement.Evidence;
-import io.muster.controller.placement.Handlers;
-import io.muster.controller.placement.Owners;
-import io.muster.controller.placement.RecentFailures;
+import io.muster.controller.placement.rules.Candidacies;
+import io.muster.controller.placement.election.Dormancy;
+import io.muster.controller.decide.Evidence;
+import io.muster.controller.placement.rules.Handlers;
+import io.muster.controller.decide.Owners;
+import io.muster.controller.placement.rules.RecentFailures;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;

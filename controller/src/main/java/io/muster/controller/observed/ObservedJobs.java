@@ -1,7 +1,7 @@
 package io.muster.controller.observed;
 
 import io.muster.controller.observed.ReportedJobs.Entry;
-import io.muster.controller.placement.Dormancy;
+import io.muster.controller.placement.election.Dormancy;
 import io.muster.metadata.image.Checkpoint;
 import io.muster.metadata.image.JobRecord;
 import io.muster.metadata.image.MetadataImage;

@@ -1,7 +1,7 @@
 package io.muster.controller.observed;
 
 import io.muster.controller.decide.balance.ContinueHandOvers.Request;
-import io.muster.controller.placement.Owners;
+import io.muster.controller.decide.Owners;
 import io.muster.metadata.image.PartitionState;
 import io.muster.rpc.v1.HandOverRequest;
 import java.util.ArrayList;
@@ -274,7 +274,7 @@ public final class OwnerRequests {
         return owners;
     }
 
-    /** See {@link io.muster.controller.placement.RecentFailures#awaitingOwner}. */
+    /** See {@link io.muster.controller.placement.rules.RecentFailures#awaitingOwner}. */
     Set<Integer> waiting() {
         return Collections.unmodifiableSet(waiting);
     }

@@ -1,8 +1,8 @@
 package io.muster.controller.observed;
 
 import io.muster.client.status.RolloutGates;
-import io.muster.controller.placement.BrokerUse;
-import io.muster.controller.placement.Candidacies;
+import io.muster.controller.placement.rules.BrokerUse;
+import io.muster.controller.placement.rules.Candidacies;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;

@@ -1,6 +1,6 @@
 package io.muster.controller.observed;
 
-import io.muster.controller.placement.Dormancy;
+import io.muster.controller.placement.election.Dormancy;
 import io.muster.metadata.image.BrokerWork;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionSets;

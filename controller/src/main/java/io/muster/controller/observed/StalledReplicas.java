@@ -2,12 +2,12 @@ package io.muster.controller.observed;
 
 import io.muster.config.BrokerKeys;
 import io.muster.config.Settings;
-import io.muster.controller.placement.Blocker;
-import io.muster.controller.placement.BrokerIndex;
+import io.muster.controller.placement.rules.Blocker;
+import io.muster.controller.placement.rules.BrokerIndex;
 import io.muster.controller.placement.MovePriority;
-import io.muster.controller.placement.RecentFailures.Stall;
-import io.muster.controller.placement.ReplacementDelay;
-import io.muster.controller.placement.ReplicaId;
+import io.muster.controller.placement.rules.RecentFailures.Stall;
+import io.muster.controller.placement.rules.ReplacementDelay;
+import io.muster.controller.placement.rules.ReplicaId;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;

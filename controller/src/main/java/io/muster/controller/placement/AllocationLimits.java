@@ -1,5 +1,6 @@
 package io.muster.controller.placement;
 
+import io.muster.controller.placement.rules.ReplacementDelay;
 import io.muster.config.ControllerKeys;
 import io.muster.config.Settings;
 

@@ -1,5 +1,9 @@
 package io.muster.controller.placement;
 
+import io.muster.controller.placement.rules.Blocker;
+import io.muster.controller.placement.rules.BrokerIndex;
+import io.muster.controller.placement.rules.Colocation;
+import io.muster.controller.placement.rules.RecentFailures;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import java.util.Arrays;

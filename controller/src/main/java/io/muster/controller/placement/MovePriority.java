@@ -1,5 +1,7 @@
 package io.muster.controller.placement;
 
+import io.muster.controller.placement.rules.BrokerIndex;
+import io.muster.controller.placement.rules.BrokerUse;
 import io.muster.log.v1.BrokerState;
 import io.muster.metadata.image.PartitionState;
 

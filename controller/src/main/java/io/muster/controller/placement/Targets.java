@@ -1,5 +1,8 @@
 package io.muster.controller.placement;
 
+import io.muster.controller.placement.count.FairShares;
+import io.muster.controller.placement.count.StableHash;
+import io.muster.controller.placement.rules.BrokerIndex;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

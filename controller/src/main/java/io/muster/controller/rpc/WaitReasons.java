@@ -1,10 +1,10 @@
 package io.muster.controller.rpc;
 
-import io.muster.controller.placement.Blocker;
-import io.muster.controller.placement.BrokerStanding;
-import io.muster.controller.placement.Handlers;
-import io.muster.controller.placement.PlacementRules;
-import io.muster.controller.placement.Question;
+import io.muster.controller.placement.rules.Blocker;
+import io.muster.controller.placement.rules.BrokerStanding;
+import io.muster.controller.placement.rules.Handlers;
+import io.muster.controller.placement.rules.PlacementRules;
+import io.muster.controller.placement.rules.Question;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.rpc.v1.PartitionInfo;

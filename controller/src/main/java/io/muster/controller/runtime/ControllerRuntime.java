@@ -23,7 +23,7 @@ import io.muster.controller.observed.DepartedBrokers;
 import io.muster.controller.observed.Observation;
 import io.muster.controller.observed.ObservedStatus;
 import io.muster.controller.observed.UnservedTime;
-import io.muster.controller.placement.CopyReports;
+import io.muster.controller.decide.CopyReports;
 import io.muster.controller.session.BrokerSession;
 import io.muster.controller.session.CheckpointQueue;
 import io.muster.controller.session.ControllerStatus;

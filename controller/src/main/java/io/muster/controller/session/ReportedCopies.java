@@ -1,7 +1,7 @@
 package io.muster.controller.session;
 
-import io.muster.controller.placement.CopyReports;
-import io.muster.controller.placement.Evidence;
+import io.muster.controller.decide.CopyReports;
+import io.muster.controller.decide.Evidence;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.rpc.v1.CopyReport;

@@ -2,7 +2,7 @@ package io.muster.controller.session;
 
 import io.muster.controller.decide.handover.Candidates;
 import io.muster.controller.decide.handover.ElectByPosition;
-import io.muster.controller.placement.Blocker;
+import io.muster.controller.placement.rules.Blocker;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.resource.Resource;

@@ -8,7 +8,7 @@ import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.balance.Balance;
 import io.muster.controller.decide.resource.AlterResource;
 import io.muster.controller.decide.resource.CreateResource;
-import io.muster.controller.placement.RecentFailures;
+import io.muster.controller.placement.rules.RecentFailures;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.rpc.v1.AlterResourceRequest;

@@ -11,7 +11,7 @@ import io.muster.controller.decide.operation.StartOperation;
 import io.muster.controller.decide.resource.AlterResource;
 import io.muster.controller.decide.resource.CreateResource;
 import io.muster.controller.decide.resource.DeleteResource;
-import io.muster.controller.placement.ReplicaId;
+import io.muster.controller.placement.rules.ReplicaId;
 import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.OperationKind;
 import io.muster.metadata.image.PartitionState;

@@ -6,7 +6,7 @@ import io.muster.config.Settings;
 import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.operation.AdvanceOperations;
 import io.muster.controller.decide.operation.StartOperation;
-import io.muster.controller.placement.RecentFailures;
+import io.muster.controller.placement.rules.RecentFailures;
 import io.muster.log.v1.OperationKind;
 import io.muster.rpc.v1.StartOperationRequest;
 import org.junit.jupiter.api.Test;

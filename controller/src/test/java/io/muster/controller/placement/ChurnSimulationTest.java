@@ -1,5 +1,10 @@
 package io.muster.controller.placement;
 
+import io.muster.controller.placement.rules.BrokerIndex;
+import io.muster.controller.placement.load.CapacityLeft;
+import io.muster.controller.placement.count.FairShares;
+import io.muster.controller.placement.count.PartitionGroup;
+import io.muster.controller.placement.count.ReplicaTable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.controller.decide.Decider;
@@ -119,7 +124,7 @@ class ChurnSimulationTest {
         }
         FairShares fairShares = new FairShares(
                 brokers,
-                new CapacityLeft(brokers, 0).share(counted),
+                new CapacityLeft(brokers, 0).share(counted, 0, 0),
                 counted,
                 resource.partitions(),
                 resource.replicationFactor());

@@ -1,5 +1,10 @@
 package io.muster.controller.placement;
 
+import io.muster.controller.placement.rules.BrokerIndex;
+import io.muster.controller.placement.load.CapacityLeft;
+import io.muster.controller.placement.count.FairShares;
+import io.muster.controller.placement.count.LeaderOrder;
+import io.muster.controller.placement.count.ReplicaTable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.controller.decide.Decider;
@@ -38,7 +43,7 @@ class NewPlacementTest {
         BrokerIndex brokers = brokers(count, racks, 7);
         ReplicaTable table = place(brokers, partitions, replicas);
         FairShares fairShares = new FairShares(
-                brokers, new CapacityLeft(brokers, 0).share(all(brokers)), all(brokers), partitions, replicas);
+                brokers, new CapacityLeft(brokers, 0).share(all(brokers), 0, 0), all(brokers), partitions, replicas);
         LeaderOrder bands = new LeaderOrder(table, fairShares);
         for (int b = 0; b < brokers.size(); b++) {
             assertThat(table.replicas(b)).isBetween(fairShares.floor(b), fairShares.ceil(b));

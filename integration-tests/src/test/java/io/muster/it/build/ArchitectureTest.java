@@ -17,7 +17,7 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.grpc.ManagedChannelBuilder;
-import io.muster.controller.placement.BrokerIndex;
+import io.muster.controller.placement.rules.BrokerIndex;
 import io.muster.metadata.image.PartitionEdit;
 import java.time.Clock;
 import java.time.Instant;

@@ -12,7 +12,7 @@ import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.resource.AlterResource;
 import io.muster.controller.decide.resource.CreateResource;
 import io.muster.controller.loop.DecisionMaker;
-import io.muster.controller.placement.CopyReports;
+import io.muster.controller.decide.CopyReports;
 import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;

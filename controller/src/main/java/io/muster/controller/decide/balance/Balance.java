@@ -5,7 +5,7 @@ import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.suspicion.Parking;
 import io.muster.controller.placement.AllocationLimits;
-import io.muster.controller.placement.ReplacementDelay;
+import io.muster.controller.placement.rules.ReplacementDelay;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.Suspect;
 import io.muster.metadata.image.broker.Broker;

@@ -4,7 +4,7 @@ import io.muster.controller.decide.handover.Departure;
 import io.muster.controller.decide.handover.PartitionTransitions;
 import io.muster.controller.decide.need.Need;
 import io.muster.controller.placement.MoveBudget;
-import io.muster.controller.placement.Owners;
+import io.muster.controller.decide.Owners;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import java.util.BitSet;

@@ -2,7 +2,7 @@ package io.muster.controller.decide.balance;
 
 import io.muster.controller.decide.handover.PartitionTransitions;
 import io.muster.controller.decide.need.Need;
-import io.muster.controller.placement.BrokerIndex;
+import io.muster.controller.placement.rules.BrokerIndex;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.resource.Resource;

@@ -1,6 +1,6 @@
 package io.muster.controller.decide.balance;
 
-import io.muster.controller.placement.RecentFailures;
+import io.muster.controller.placement.rules.RecentFailures;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -5,7 +5,7 @@ import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.balance.Balance;
 import io.muster.controller.decide.membership.Flapping;
-import io.muster.controller.placement.Rollout;
+import io.muster.controller.placement.rules.Rollout;
 import io.muster.log.v1.CauseKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;

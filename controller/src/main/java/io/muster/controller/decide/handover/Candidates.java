@@ -1,6 +1,6 @@
 package io.muster.controller.decide.handover;
 
-import io.muster.controller.placement.BrokerIndex;
+import io.muster.controller.placement.rules.BrokerIndex;
 import java.util.OptionalInt;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;

@@ -1,6 +1,6 @@
 package io.muster.controller.decide.handover;
 
-import io.muster.controller.placement.Blocker;
+import io.muster.controller.placement.rules.Blocker;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionEdit;
 import io.muster.metadata.image.PartitionState;

@@ -2,10 +2,10 @@ package io.muster.controller.decide.handover;
 
 import static io.muster.metadata.image.PartitionState.NONE;
 
-import io.muster.controller.placement.Blocker;
-import io.muster.controller.placement.BrokerIndex;
-import io.muster.controller.placement.Election;
-import io.muster.controller.placement.Elections;
+import io.muster.controller.placement.rules.Blocker;
+import io.muster.controller.placement.rules.BrokerIndex;
+import io.muster.controller.placement.election.Election;
+import io.muster.controller.placement.election.Elections;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionEdit;
 import io.muster.metadata.image.PartitionState;

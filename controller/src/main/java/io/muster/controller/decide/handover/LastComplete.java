@@ -2,7 +2,7 @@ package io.muster.controller.decide.handover;
 
 import static io.muster.metadata.image.PartitionState.NONE;
 
-import io.muster.controller.placement.Blocker;
+import io.muster.controller.placement.rules.Blocker;
 import io.muster.metadata.image.DataIds;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;

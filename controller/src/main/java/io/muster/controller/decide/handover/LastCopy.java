@@ -2,9 +2,9 @@ package io.muster.controller.decide.handover;
 
 import static io.muster.metadata.image.PartitionState.NONE;
 
-import io.muster.controller.placement.Blocker;
-import io.muster.controller.placement.Evidence;
-import io.muster.controller.placement.Handlers;
+import io.muster.controller.placement.rules.Blocker;
+import io.muster.controller.decide.Evidence;
+import io.muster.controller.placement.rules.Handlers;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionEdit;
 import io.muster.metadata.image.PartitionState;

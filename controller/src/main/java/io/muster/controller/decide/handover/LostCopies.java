@@ -2,8 +2,8 @@ package io.muster.controller.decide.handover;
 
 import static io.muster.metadata.image.PartitionState.NONE;
 
-import io.muster.controller.placement.Blocker;
-import io.muster.controller.placement.Election;
+import io.muster.controller.placement.rules.Blocker;
+import io.muster.controller.placement.election.Election;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionEdit;
 import io.muster.metadata.image.PartitionState;

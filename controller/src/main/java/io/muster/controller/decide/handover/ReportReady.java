@@ -7,7 +7,7 @@ import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.KnownBrokers;
 import io.muster.controller.decide.Sentences;
-import io.muster.controller.placement.Blocker;
+import io.muster.controller.placement.rules.Blocker;
 import io.muster.log.v1.Cause;
 import io.muster.log.v1.CauseKind;
 import io.muster.metadata.image.MetadataImage;

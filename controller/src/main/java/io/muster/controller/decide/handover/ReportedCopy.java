@@ -1,6 +1,6 @@
 package io.muster.controller.decide.handover;
 
-import io.muster.controller.placement.CopyReports;
+import io.muster.controller.decide.CopyReports;
 import io.muster.metadata.image.PartitionState;
 import io.muster.rpc.v1.CopyReport;
 import io.muster.rpc.v1.CopyReport.Presence;

@@ -1,8 +1,8 @@
 package io.muster.controller.decide.handover;
 
 import io.muster.controller.decide.DecisionContext;
-import io.muster.controller.placement.CopyReports;
-import io.muster.controller.placement.Handlers;
+import io.muster.controller.decide.CopyReports;
+import io.muster.controller.placement.rules.Handlers;
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;

@@ -3,7 +3,7 @@ package io.muster.controller.decide.handover;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.Refusal;
 import io.muster.controller.decide.Sentences;
-import io.muster.controller.placement.Blocker;
+import io.muster.controller.placement.rules.Blocker;
 import io.muster.log.v1.Record;
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;

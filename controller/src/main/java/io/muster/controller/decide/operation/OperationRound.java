@@ -8,7 +8,7 @@ import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.handover.Departure;
 import io.muster.controller.decide.handover.PartitionTransitions;
 import io.muster.controller.decide.need.Need;
-import io.muster.controller.placement.Blocker;
+import io.muster.controller.placement.rules.Blocker;
 import io.muster.controller.placement.MoveBudget;
 import io.muster.controller.placement.MovePriority;
 import io.muster.log.v1.BrokerRemovedRecord;

@@ -7,7 +7,7 @@ import io.muster.controller.decide.PieceLimits;
 import io.muster.controller.decide.Refusal;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.request.AdminCommand;
-import io.muster.controller.placement.BrokerIndex;
+import io.muster.controller.placement.rules.BrokerIndex;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.log.v1.CauseKind;

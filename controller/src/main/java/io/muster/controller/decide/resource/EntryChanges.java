@@ -6,7 +6,7 @@ import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.handover.PartitionTransitions;
-import io.muster.controller.placement.BrokerIndex;
+import io.muster.controller.placement.rules.BrokerIndex;
 import io.muster.log.v1.CandidacyRecord;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.Record;

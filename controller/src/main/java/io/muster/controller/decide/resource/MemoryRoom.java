@@ -1,6 +1,6 @@
 package io.muster.controller.decide.resource;
 
-import io.muster.controller.placement.Handlers;
+import io.muster.controller.placement.rules.Handlers;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.resource.Resource;

@@ -1,7 +1,7 @@
 package io.muster.controller.decide.suspicion;
 
 import io.muster.controller.decide.Sentences;
-import io.muster.controller.placement.BrokerIndex;
+import io.muster.controller.placement.rules.BrokerIndex;
 import io.muster.log.v1.Record;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;

@@ -8,7 +8,7 @@ import io.muster.controller.duties.DutySettings;
 import io.muster.controller.explain.BlockedPartitions;
 import io.muster.controller.forecast.Forecast;
 import io.muster.controller.observed.Observation;
-import io.muster.controller.placement.Dormancy;
+import io.muster.controller.placement.election.Dormancy;
 import io.muster.controller.rpc.View;
 import io.muster.controller.runtime.ControllerRuntime;
 import io.muster.error.ErrorCode;

@@ -2,7 +2,7 @@ package io.muster.controller.rpc.admin;
 
 import io.muster.controller.observed.Observation;
 import io.muster.controller.observed.ServiceHistory;
-import io.muster.controller.placement.Dormancy;
+import io.muster.controller.placement.election.Dormancy;
 import io.muster.controller.rpc.View;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;

@@ -11,7 +11,7 @@ import io.muster.controller.decide.handover.PartitionTransitions;
 import io.muster.controller.decide.operation.StartOperation;
 import io.muster.controller.decide.suspicion.Parking;
 import io.muster.controller.placement.AllocationLimits;
-import io.muster.controller.placement.ReplacementDelay;
+import io.muster.controller.placement.rules.ReplacementDelay;
 import io.muster.log.v1.Batch;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.OperationKind;

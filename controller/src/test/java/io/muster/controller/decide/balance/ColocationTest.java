@@ -15,7 +15,7 @@ import io.muster.controller.decide.resource.AlterResource;
 import io.muster.controller.decide.resource.CreateResource;
 import io.muster.controller.decide.resource.DeleteResource;
 import io.muster.controller.decide.suspicion.Parking;
-import io.muster.controller.placement.ReplicaId;
+import io.muster.controller.placement.rules.ReplicaId;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.OwnershipMode;

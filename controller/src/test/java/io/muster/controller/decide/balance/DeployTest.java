@@ -13,7 +13,7 @@ import io.muster.controller.decide.operation.StartOperation;
 import io.muster.controller.decide.resource.CreateResource;
 import io.muster.controller.explain.BrokerExplanation;
 import io.muster.controller.explain.PartitionExplanation;
-import io.muster.controller.placement.Rollout;
+import io.muster.controller.placement.rules.Rollout;
 import io.muster.error.MusterException;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.OperationKind;

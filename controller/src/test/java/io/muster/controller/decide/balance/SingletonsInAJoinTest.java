@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.resource.CreateResource;
-import io.muster.controller.placement.CopyReports;
-import io.muster.controller.placement.Evidence;
-import io.muster.controller.placement.Owners;
-import io.muster.controller.placement.RecentFailures;
-import io.muster.controller.placement.ReplicaId;
+import io.muster.controller.decide.CopyReports;
+import io.muster.controller.decide.Evidence;
+import io.muster.controller.decide.Owners;
+import io.muster.controller.placement.rules.RecentFailures;
+import io.muster.controller.placement.rules.ReplicaId;
 import io.muster.metadata.image.PartitionState;
 import io.muster.rpc.v1.CreateResourceRequest;
 import java.util.ArrayList;

@@ -10,7 +10,7 @@ import io.muster.controller.decide.membership.RegisterBroker;
 import io.muster.controller.decide.resource.AlterResource;
 import io.muster.controller.decide.resource.CreateResource;
 import io.muster.controller.explain.DataProblems;
-import io.muster.controller.placement.Question;
+import io.muster.controller.placement.rules.Question;
 import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.broker.HandledResources;

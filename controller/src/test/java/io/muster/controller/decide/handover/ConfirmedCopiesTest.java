@@ -7,7 +7,7 @@ import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.Voters;
 import io.muster.controller.decide.operation.StopCheck;
-import io.muster.controller.placement.CopyReports;
+import io.muster.controller.decide.CopyReports;
 import io.muster.rpc.v1.AdmittedReplica;
 import io.muster.rpc.v1.AlterResourceRequest;
 import io.muster.rpc.v1.CopyReport;

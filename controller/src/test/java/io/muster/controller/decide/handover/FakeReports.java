@@ -1,7 +1,7 @@
 package io.muster.controller.decide.handover;
 
-import io.muster.controller.placement.CopyReports;
-import io.muster.controller.placement.Evidence;
+import io.muster.controller.decide.CopyReports;
+import io.muster.controller.decide.Evidence;
 import io.muster.metadata.image.PartitionState;
 import io.muster.rpc.v1.CopyReport;
 import io.muster.rpc.v1.CopyReport.Presence;

@@ -7,7 +7,7 @@ import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.membership.RegisterBroker;
 import io.muster.controller.decide.membership.UnfenceBroker;
 import io.muster.controller.decide.suspicion.Parking;
-import io.muster.controller.placement.Blocker;
+import io.muster.controller.placement.rules.Blocker;
 import io.muster.metadata.image.DataIds;
 import io.muster.rpc.v1.Registration;
 import java.util.List;

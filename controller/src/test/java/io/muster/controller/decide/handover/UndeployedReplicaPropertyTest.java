@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.cluster.Bootstrap;
-import io.muster.controller.placement.CopyReports;
-import io.muster.controller.placement.Evidence;
+import io.muster.controller.decide.CopyReports;
+import io.muster.controller.decide.Evidence;
 import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.Record;
 import io.muster.metadata.image.Applied;

@@ -1,7 +1,7 @@
 package io.muster.testkit.invariant;
 
-import io.muster.controller.placement.Colocation;
-import io.muster.controller.placement.Separation;
+import io.muster.controller.placement.rules.Colocation;
+import io.muster.controller.placement.rules.Separation;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.resource.Resource;

@@ -4,8 +4,8 @@ import static io.muster.metadata.image.PartitionState.NONE;
 
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.operation.OperationProgress;
-import io.muster.controller.placement.BrokerUse;
-import io.muster.controller.placement.Colocation;
+import io.muster.controller.placement.rules.BrokerUse;
+import io.muster.controller.placement.rules.Colocation;
 import io.muster.log.v1.OperationRecord;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;

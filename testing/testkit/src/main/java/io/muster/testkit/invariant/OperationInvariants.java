@@ -2,8 +2,8 @@ package io.muster.testkit.invariant;
 
 import static io.muster.metadata.image.PartitionState.NONE;
 
-import io.muster.controller.placement.BrokerUse;
-import io.muster.controller.placement.ReplicaId;
+import io.muster.controller.placement.rules.BrokerUse;
+import io.muster.controller.placement.rules.ReplicaId;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.OperationRecord;

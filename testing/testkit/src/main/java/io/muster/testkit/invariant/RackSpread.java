@@ -1,7 +1,7 @@
 package io.muster.testkit.invariant;
 
-import io.muster.controller.placement.Colocation;
-import io.muster.controller.placement.FinalReplicas;
+import io.muster.controller.placement.rules.Colocation;
+import io.muster.controller.placement.rules.FinalReplicas;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;

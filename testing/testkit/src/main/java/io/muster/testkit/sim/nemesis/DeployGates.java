@@ -7,7 +7,7 @@ import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.Voters;
 import io.muster.controller.decide.operation.StopCheck;
 import io.muster.controller.observed.Observation;
-import io.muster.controller.placement.CopyReports;
+import io.muster.controller.decide.CopyReports;
 import io.muster.testkit.sim.node.SimBroker;
 import io.muster.testkit.sim.node.SimCluster;
 import io.muster.testkit.sim.node.SimNode;

@@ -7,7 +7,7 @@ import io.muster.agent.core.base.LogMemory;
 import io.muster.agent.core.base.UnfinishedLead;
 import io.muster.config.BrokerKeys;
 import io.muster.config.Settings;
-import io.muster.controller.placement.RecentFailures;
+import io.muster.controller.placement.rules.RecentFailures;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;

@@ -3,7 +3,7 @@ package io.muster.testkit.sim.run;
 import static io.muster.testkit.sim.run.GroundTruth.SECOND;
 
 import io.muster.client.status.RolloutGates;
-import io.muster.controller.placement.ReplicaId;
+import io.muster.controller.placement.rules.ReplicaId;
 import io.muster.metadata.image.PartitionState;
 import io.muster.rpc.v1.BrokerInfo;
 import io.muster.testkit.invariant.FailureClass;

@@ -6,7 +6,7 @@ import static io.muster.testkit.sim.run.GroundTruth.SECOND;
 import io.muster.agent.Ownership;
 import io.muster.agent.Partition;
 import io.muster.agent.core.port.ElectionEntry;
-import io.muster.controller.placement.ReplicaId;
+import io.muster.controller.placement.rules.ReplicaId;
 import io.muster.log.v1.CauseKind;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.ImageDelta.PartitionChange;

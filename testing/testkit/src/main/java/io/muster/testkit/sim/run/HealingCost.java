@@ -2,8 +2,8 @@ package io.muster.testkit.sim.run;
 
 import static io.muster.testkit.sim.run.GroundTruth.SECOND;
 
-import io.muster.controller.placement.Colocation;
-import io.muster.controller.placement.RecentFailures;
+import io.muster.controller.placement.rules.Colocation;
+import io.muster.controller.placement.rules.RecentFailures;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.Applied;

@@ -1,7 +1,7 @@
 package io.muster.testkit.sim.run;
 
 import io.muster.agent.Ownership;
-import io.muster.controller.placement.Colocation;
+import io.muster.controller.placement.rules.Colocation;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.DataIds;
 import io.muster.metadata.image.Generation;

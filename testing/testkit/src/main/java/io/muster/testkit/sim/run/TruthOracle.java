@@ -10,7 +10,7 @@ import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.Voters;
 import io.muster.controller.decide.operation.StopCheck;
 import io.muster.controller.observed.Observation;
-import io.muster.controller.placement.CopyReports;
+import io.muster.controller.decide.CopyReports;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;

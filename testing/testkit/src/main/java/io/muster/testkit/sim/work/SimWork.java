@@ -3,7 +3,7 @@ package io.muster.testkit.sim.work;
 import io.muster.agent.Partition;
 import io.muster.agent.Workload;
 import io.muster.agent.core.base.LocalData;
-import io.muster.controller.placement.Handlers;
+import io.muster.controller.placement.rules.Handlers;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.testkit.invariant.Invariants;
 import io.muster.testkit.sim.world.NodeClock;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.muster.controller.loop.DecisionMaker;
-import io.muster.controller.placement.Evidence;
+import io.muster.controller.decide.Evidence;
 import io.muster.log.v1.OwnershipMode;
 import io.muster.log.v1.StateKind;
 import io.muster.testkit.invariant.HandledWork;

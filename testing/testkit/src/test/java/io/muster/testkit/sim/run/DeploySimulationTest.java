@@ -2,8 +2,8 @@ package io.muster.testkit.sim.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.muster.controller.placement.Dormancy;
-import io.muster.controller.placement.Rollout;
+import io.muster.controller.placement.election.Dormancy;
+import io.muster.controller.placement.rules.Rollout;
 import io.muster.testkit.sim.nemesis.FaultKind;
 import io.muster.testkit.sim.node.ClusterShape;
 import io.muster.testkit.sim.node.PlantedBugs;

@@ -7,7 +7,7 @@ import io.muster.controller.liveness.Dialled;
 import io.muster.controller.liveness.Dialled.Answer;
 import io.muster.controller.liveness.SessionEnd;
 import io.muster.controller.loop.DecisionMaker;
-import io.muster.controller.placement.BrokerUse;
+import io.muster.controller.placement.rules.BrokerUse;
 import io.muster.log.v1.Batch;
 import io.muster.log.v1.OperationState;
 import io.muster.log.v1.PartitionChangesRecord;

@@ -1,0 +1,43 @@
+package io.muster.controller.placement.rules;
+
+import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.image.broker.CodeTags;
+import io.muster.metadata.image.resource.Resource;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/**
+ * Reads the elections of an image. An election is a singleton, and a broker's entry makes it eligible as the resource's code would. A
+ * candidate has asked to lead, so the partition stays with its owner until that leaves, stops or fails, or an operator moves it. Stateless.
+ */
+public final class Candidacies {
+    private Candidacies() {}
+
+    /** The ids of the running brokers that have entered. The entries of a fenced process apply again if it returns. */
+    public static List<Integer> of(MetadataImage image, Resource resource) {
+        return !CodeTags.isSingleton(resource)
+                ? List.of()
+                : image.brokerStream()
+                        .filter(broker -> broker.isLive() && broker.isCandidate(resource))
+                        .map(Broker::id)
+                        .toList();
+    }
+
+    /** True if an entry has created the resource, or it has a candidate. */
+    public static boolean isElection(MetadataImage image, Resource resource) {
+        return resource.policy().properties().containsKey(Resource.ELECTION_PROPERTY)
+                || !of(image, resource).isEmpty();
+    }
+
+    /** The slots of the partitions that have a candidate. */
+    public static IntStream slots(MetadataImage image) {
+        return image.brokerStream()
+                .filter(Broker::isLive)
+                .flatMap(broker -> broker.entries().keySet().stream())
+                .map(image::resource)
+                .flatMap(Optional::stream)
+                .mapToInt(resource -> resource.slotOf(0));
+    }
+}
