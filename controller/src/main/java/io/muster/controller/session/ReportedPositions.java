@@ -1,6 +1,6 @@
 package io.muster.controller.session;
 
-import io.muster.controller.decide.handover.Candidates;
+import io.muster.controller.decide.copies.Candidates;
 import io.muster.controller.decide.handover.ElectByPosition;
 import io.muster.controller.placement.rules.Blocker;
 import io.muster.metadata.image.MetadataImage;

@@ -169,7 +169,7 @@ public final class Departure {
         return state.releasing() == broker && !transitions.handOvers().isWaiting(state);
     }
 
-    /** Takes from a broker what it has of a partition. It leaves the ready set, unless it has the {@link LastCopy}. */
+    /** Takes from a broker what it has of a partition. It leaves the ready set, unless it has the {@code LastCopy}. */
     private void take(PartitionState state, int id, FormerOwner owner) {
         PartitionState s = state.hasReplica(id) ? transitions.lostCopies().after(owner, state, id) : state;
         if (s.isAdding(id) && !state.isAdding(id)) {

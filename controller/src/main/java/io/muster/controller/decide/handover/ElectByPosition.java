@@ -1,5 +1,6 @@
 package io.muster.controller.decide.handover;
 
+import io.muster.controller.decide.copies.Candidates;
 import io.muster.controller.decide.Command;
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;

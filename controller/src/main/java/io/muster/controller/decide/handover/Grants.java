@@ -1,5 +1,7 @@
 package io.muster.controller.decide.handover;
 
+import io.muster.controller.decide.copies.LastCopy;
+import io.muster.controller.decide.copies.NewestCopy;
 import static io.muster.metadata.image.PartitionState.NONE;
 
 import io.muster.controller.placement.rules.Blocker;

@@ -1,5 +1,10 @@
 package io.muster.controller.decide.handover;
 
+import io.muster.controller.decide.copies.EligibleReplicas;
+import io.muster.controller.decide.copies.LastCopy;
+import io.muster.controller.decide.copies.NewestCopy;
+import io.muster.controller.decide.copies.ReportedCopy;
+import io.muster.controller.decide.copies.RestartElection;
 import static io.muster.metadata.image.PartitionState.NONE;
 
 import io.muster.controller.decide.Attribution;

@@ -1,5 +1,7 @@
 package io.muster.controller.decide.handover;
 
+import io.muster.controller.decide.copies.LastCopy;
+import io.muster.controller.decide.copies.NewestCopy;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.Refusal;
 import io.muster.controller.decide.Sentences;

@@ -1,5 +1,6 @@
 package io.muster.controller.decide.handover;
 
+import io.muster.controller.decide.copies.Candidates;
 import static io.muster.metadata.image.PartitionState.NONE;
 
 import io.muster.controller.decide.Decision;

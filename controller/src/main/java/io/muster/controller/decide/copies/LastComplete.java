@@ -1,4 +1,4 @@
-package io.muster.controller.decide.handover;
+package io.muster.controller.decide.copies;
 
 import static io.muster.metadata.image.PartitionState.NONE;
 
@@ -21,9 +21,9 @@ import java.util.List;
  * @param unflushed those that stopped uncleanly
  * @param missing those that may have started without their files, after any kind of stop. A target always may have.
  */
-record LastComplete(List<Integer> intact, List<Integer> unflushed, List<Integer> missing) {
+public record LastComplete(List<Integer> intact, List<Integer> unflushed, List<Integer> missing) {
 
-    static LastComplete of(MetadataImage image, PartitionState state) {
+    public static LastComplete of(MetadataImage image, PartitionState state) {
         int missing = state.missingMask();
         int unflushed = state.unflushedMask();
         if (hasTarget(image, state)) {
@@ -44,7 +44,7 @@ record LastComplete(List<Integer> intact, List<Integer> unflushed, List<Integer>
                 : Arrays.stream(state.brokersIn(mask)).boxed().toList();
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return intact.isEmpty() && unflushed.isEmpty();
     }
 
@@ -53,7 +53,7 @@ record LastComplete(List<Integer> intact, List<Integer> unflushed, List<Integer>
     }
 
     /** Broker {@code id} has stopped uncleanly. If it is ready, it is about to leave the ready set. */
-    static PartitionState stoppedUncleanly(MetadataImage image, PartitionState state, int id) {
+    public static PartitionState stoppedUncleanly(MetadataImage image, PartitionState state, int id) {
         if (!(state.isReady(id) || state.isMissing(id)) || !applies(image, state)) {
             return state;
         }
@@ -61,7 +61,7 @@ record LastComplete(List<Integer> intact, List<Integer> unflushed, List<Integer>
     }
 
     /** Broker {@code id} has started without the partition's files, and is about to leave the ready set. */
-    static PartitionState lacksFiles(MetadataImage image, PartitionState state, int id) {
+    public static PartitionState lacksFiles(MetadataImage image, PartitionState state, int id) {
         if (!applies(image, state)) {
             return state;
         }
@@ -69,7 +69,7 @@ record LastComplete(List<Integer> intact, List<Integer> unflushed, List<Integer>
     }
 
     /** Broker {@code id} has lost its data. */
-    static PartitionState without(MetadataImage image, PartitionState state, int id) {
+    public static PartitionState without(MetadataImage image, PartitionState state, int id) {
         boolean isTarget = state.target() == id && !state.isHandingOver() && applies(image, state);
         return state.edit()
                 .missing(id, false)

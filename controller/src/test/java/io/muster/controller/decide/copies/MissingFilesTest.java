@@ -1,5 +1,10 @@
-package io.muster.controller.decide.handover;
+package io.muster.controller.decide.copies;
 
+import io.muster.log.v1.Record;
+import io.muster.metadata.image.PartitionChanges;
+import io.muster.controller.decide.handover.GrantLeaderless;
+import io.muster.controller.decide.handover.PartitionTransitions;
+import io.muster.controller.decide.handover.ReportReleased;
 import static io.muster.metadata.image.PartitionState.NONE;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -128,9 +133,10 @@ class MissingFilesTest {
 
     private void store(PartitionState state) {
         Command<Boolean> command = (image, context) -> {
-            PartitionTransitions transitions = new PartitionTransitions(image, context);
-            transitions.putUnprotected(state);
-            return Decision.of(CauseKind.READY_CHANGE, Decision.CONTROLLER, "Stored", transitions.records());
+            PartitionChanges changes = new PartitionChanges(image);
+            changes.put(state);
+            Record record = Record.newBuilder().setPartitionChanges(changes.toRecord()).build();
+            return Decision.of(CauseKind.READY_CHANGE, Decision.CONTROLLER, "Stored", List.of(record));
         };
         cluster.decider.run(command);
     }

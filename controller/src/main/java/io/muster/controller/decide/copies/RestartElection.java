@@ -1,4 +1,4 @@
-package io.muster.controller.decide.handover;
+package io.muster.controller.decide.copies;
 
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.CopyReports;
@@ -35,13 +35,13 @@ import java.util.stream.IntStream;
  * <p>A partition starts empty only if no write is recorded and no replica has lost files. If no replica lists it, it first waits until
  * every broker is up or removed.
  */
-final class RestartElection {
+public final class RestartElection {
 
     /**
      * @param brokers any of them may lead; empty if the partition must wait
      * @param isClean they were complete, and have lost nothing as far as Muster can tell
      */
-    record Winners(List<Integer> brokers, boolean isClean) {
+    public record Winners(List<Integer> brokers, boolean isClean) {
         static final Winners NONE = new Winners(List.of(), false);
     }
 
@@ -50,7 +50,7 @@ final class RestartElection {
     private final long clockMs;
     private final boolean isAnyBrokerDown;
 
-    RestartElection(MetadataImage image, DecisionContext context) {
+    public RestartElection(MetadataImage image, DecisionContext context) {
         this.image = image;
         this.reports = context.copies();
         this.clockMs = context.clockMs();
@@ -58,7 +58,7 @@ final class RestartElection {
                 !image.brokerStream().allMatch(broker -> context.evidence().isResponding(broker.id()));
     }
 
-    Winners of(PartitionState state, LastComplete last) {
+    public Winners of(PartitionState state, LastComplete last) {
         IntFunction<ReportedCopy> copies = ReportedCopy.finder(reports, state);
         List<Integer> returned = last.intact().stream()
                 .filter(id -> hasFilesAgain(state, copies.apply(id)))
@@ -176,7 +176,7 @@ final class RestartElection {
         return copies.stream().map(ReportedCopy::broker).toList();
     }
 
-    String describeReplicas(PartitionState state) {
+    public String describeReplicas(PartitionState state) {
         return Arrays.stream(state.replicas())
                 .mapToObj(ReportedCopy.finder(reports, state))
                 .map(copy -> describe(copy, state.resource()))

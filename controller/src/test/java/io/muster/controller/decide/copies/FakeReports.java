@@ -1,4 +1,4 @@
-package io.muster.controller.decide.handover;
+package io.muster.controller.decide.copies;
 
 import io.muster.controller.decide.CopyReports;
 import io.muster.controller.decide.Evidence;

@@ -1,5 +1,9 @@
-package io.muster.controller.decide.handover;
+package io.muster.controller.decide.copies;
 
+import io.muster.controller.decide.handover.ChangeReadySets;
+import io.muster.controller.decide.handover.GrantLeaderless;
+import io.muster.controller.decide.handover.ReportReleased;
+import io.muster.controller.decide.handover.ReportWritten;
 import static io.muster.metadata.image.PartitionState.NONE;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;

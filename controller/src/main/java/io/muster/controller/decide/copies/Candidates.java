@@ -1,4 +1,4 @@
-package io.muster.controller.decide.handover;
+package io.muster.controller.decide.copies;
 
 import io.muster.controller.placement.rules.BrokerIndex;
 import java.util.OptionalInt;
@@ -30,7 +30,7 @@ public final class Candidates {
     private final Map<Integer, List<ReplicaPosition>> bySlot = new TreeMap<>();
 
     /** Ignores the reports that were made under an earlier leader epoch, or for a replica that was removed. */
-    Candidates(MetadataImage image, List<ReplicaPosition> reports) {
+    public Candidates(MetadataImage image, List<ReplicaPosition> reports) {
         for (ReplicaPosition report : reports) {
             partitionOf(image, report)
                     .ifPresent(state -> bySlot.computeIfAbsent(state.slot(), slot -> new ArrayList<>())
@@ -49,12 +49,12 @@ public final class Candidates {
     }
 
     /** The partitions with a report. */
-    Set<Integer> slots() {
+    public Set<Integer> slots() {
         return bySlot.keySet();
     }
 
     /** The replica with the best position that may lead; empty if none is known. */
-    OptionalInt best(BrokerIndex brokers, PartitionState state) {
+    public OptionalInt best(BrokerIndex brokers, PartitionState state) {
         return bySlot.getOrDefault(state.slot(), List.of()).stream()
                 .filter(report -> report.hasPosition() && brokers.mayLeadAsLastResort(state, report.getBrokerId()))
                 .mapToInt(ReplicaPosition::getBrokerId)
@@ -62,7 +62,7 @@ public final class Candidates {
     }
 
     /** A clause for each of the first few replicated partitions; empty if there are none. */
-    String describe(List<PartitionState> partitions) {
+    public String describe(List<PartitionState> partitions) {
         return partitions.stream()
                 .filter(state -> state.resource().isReplicated())
                 .limit(DESCRIBED_MAX)
@@ -70,7 +70,7 @@ public final class Candidates {
                 .collect(Collectors.joining("; "));
     }
 
-    static String describe(ReplicaPosition end) {
+    public static String describe(ReplicaPosition end) {
         return "epoch " + end.getLastEpoch() + ", position " + end.getPosition();
     }
 

@@ -1,4 +1,4 @@
-package io.muster.controller.decide.handover;
+package io.muster.controller.decide.copies;
 
 import static io.muster.metadata.image.PartitionState.NONE;
 
@@ -15,11 +15,11 @@ import java.util.Arrays;
  * an unclean election and the loss of a disk. It is applied when deciding and not when a batch is replayed, because older logs break it.
  * It corrects a change and never refuses one, because a decision such as a fence must not fail. Stateless.
  */
-final class LastCopy {
+public final class LastCopy {
     private LastCopy() {}
 
     /** Returns {@code after}, without the parts of the change that would forget the last complete copy or leave too few confirmed ones. */
-    static PartitionState protect(MetadataImage image, Evidence evidence, PartitionState before, PartitionState after) {
+    public static PartitionState protect(MetadataImage image, Evidence evidence, PartitionState before, PartitionState after) {
         if (!before.resource().isDurable()) {
             return after;
         }
@@ -36,7 +36,7 @@ final class LastCopy {
         return LastComplete.keep(image, before, allowed);
     }
 
-    /** A replica without the data leads only by policy, or once {@link LostCopies} has made it ready on consent or on evidence. */
+    /** A replica without the data leads only by policy, or once {@code LostCopies} has made it ready on consent or on evidence. */
     private static boolean isUncleanGrant(MetadataImage image, PartitionState before, PartitionState after) {
         return after.leader() != NONE
                 && !before.isComplete(after.leader())
@@ -47,12 +47,12 @@ final class LastCopy {
      * True if the partition has had no leader since a restore, and no copy has been chosen to continue from. The log records the choice as
      * the partition's target. It is void once that replica loses its data.
      */
-    static boolean needsChoice(MetadataImage image, PartitionState state) {
+    public static boolean needsChoice(MetadataImage image, PartitionState state) {
         return Blocker.of(image, state) == Blocker.UNCONFIRMED && !state.isReady(state.target());
     }
 
     /** True if {@code after} has enough confirmed copies to do without the replicas that only {@code before} has. */
-    static boolean allowsDrops(MetadataImage image, Evidence evidence, PartitionState before, PartitionState after) {
+    public static boolean allowsDrops(MetadataImage image, Evidence evidence, PartitionState before, PartitionState after) {
         if (!before.resource().isDurable() || before.leaderEpoch() == 0) {
             return true;
         }

@@ -1,6 +1,8 @@
-package io.muster.controller.decide.handover;
+package io.muster.controller.decide.copies;
 
-import static io.muster.controller.decide.handover.DurableCluster.unclean;
+import io.muster.controller.decide.handover.LeaseOver;
+import io.muster.controller.decide.handover.ReportReleased;
+import static io.muster.controller.decide.copies.DurableCluster.unclean;
 import static io.muster.metadata.image.PartitionState.NONE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

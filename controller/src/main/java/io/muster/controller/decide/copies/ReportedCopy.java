@@ -1,4 +1,4 @@
-package io.muster.controller.decide.handover;
+package io.muster.controller.decide.copies;
 
 import io.muster.controller.decide.CopyReports;
 import io.muster.metadata.image.PartitionState;
@@ -12,7 +12,7 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 
 /** The reports of one broker about one partition; a missing one is the default instance. */
-record ReportedCopy(int broker, CopyReport report, ReplicaPosition end) {
+public record ReportedCopy(int broker, CopyReport report, ReplicaPosition end) {
     static final Comparator<ReportedCopy> BY_POSITION =
             Comparator.comparing(ReportedCopy::end, Candidates.OLDEST_FIRST);
     static final Comparator<ReportedCopy> BY_LOST_LOG = Comparator.comparing(
@@ -20,7 +20,7 @@ record ReportedCopy(int broker, CopyReport report, ReplicaPosition end) {
             Comparator.comparing(LastSeenState::getComplete).thenComparingLong(LastSeenState::getOffset));
 
     /** Finds the reports about a partition by broker id. */
-    static IntFunction<ReportedCopy> finder(CopyReports reports, PartitionState state) {
+    public static IntFunction<ReportedCopy> finder(CopyReports reports, PartitionState state) {
         Map<Integer, CopyReport> copies = reports.copies(state);
         Map<Integer, ReplicaPosition> positions = reports.positions(state).stream()
                 .collect(Collectors.toMap(ReplicaPosition::getBrokerId, position -> position));
@@ -35,7 +35,7 @@ record ReportedCopy(int broker, CopyReport report, ReplicaPosition end) {
         return !end.equals(ReplicaPosition.getDefaultInstance());
     }
 
-    boolean hasEntries() {
+    public boolean hasEntries() {
         return end.getPosition() > 0;
     }
 
@@ -59,7 +59,7 @@ record ReportedCopy(int broker, CopyReport report, ReplicaPosition end) {
         return report.getPresence() == Presence.STORED || hasEntries();
     }
 
-    boolean mayHaveData() {
+    public boolean mayHaveData() {
         return hasEntries() || (report.getPresence() != Presence.ABSENT && report.getPresence() != Presence.MISSING);
     }
 

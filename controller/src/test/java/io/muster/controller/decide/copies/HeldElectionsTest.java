@@ -1,5 +1,8 @@
-package io.muster.controller.decide.handover;
+package io.muster.controller.decide.copies;
 
+import io.muster.controller.decide.handover.ElectByPosition;
+import io.muster.controller.decide.handover.GrantLeaderless;
+import io.muster.controller.decide.handover.MoveLeader;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.controller.decide.Command;

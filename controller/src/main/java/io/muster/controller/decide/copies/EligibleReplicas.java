@@ -1,4 +1,4 @@
-package io.muster.controller.decide.handover;
+package io.muster.controller.decide.copies;
 
 import io.muster.controller.placement.rules.Blocker;
 import io.muster.metadata.image.MetadataImage;
@@ -10,11 +10,11 @@ import io.muster.metadata.image.PartitionState;
  * or below the minimum of ready replicas, so a replica that leaves then misses nothing. Without a leader it simply stays ready, and the rules
  * for durable partitions apply. With one it is eligible, until the ready set has its minimum again. Stateless.
  */
-final class EligibleReplicas {
+public final class EligibleReplicas {
     private EligibleReplicas() {}
 
     /** Returns {@code next} with the replicas that are still complete. */
-    static PartitionState remember(MetadataImage image, PartitionState before, PartitionState next) {
+    public static PartitionState remember(MetadataImage image, PartitionState before, PartitionState next) {
         if (!before.resource().isReplicated()) {
             return next;
         }
@@ -39,7 +39,7 @@ final class EligibleReplicas {
      * {@link PartitionState#minReady} never falls. A new replica that has raised it keeps counting if it leaves the ready set before its move
      * ends, and the source of a move that began before the raise stays.
      */
-    static PartitionState keepMinimum(PartitionState before, PartitionState after) {
+    public static PartitionState keepMinimum(PartitionState before, PartitionState after) {
         if (!after.resource().isReplicated() || after.leader() == PartitionState.NONE) {
             return after;
         }

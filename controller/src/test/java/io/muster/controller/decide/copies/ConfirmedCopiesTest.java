@@ -1,5 +1,8 @@
-package io.muster.controller.decide.handover;
+package io.muster.controller.decide.copies;
 
+import io.muster.controller.decide.handover.ChangeReadySets;
+import io.muster.controller.decide.handover.GrantLeaderless;
+import io.muster.controller.decide.handover.PartitionTransitions;
 import static io.muster.metadata.image.PartitionState.NONE;
 import static org.assertj.core.api.Assertions.assertThat;
 

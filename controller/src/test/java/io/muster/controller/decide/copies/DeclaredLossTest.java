@@ -1,4 +1,4 @@
-package io.muster.controller.decide.handover;
+package io.muster.controller.decide.copies;
 
 import static io.muster.metadata.image.PartitionState.NONE;
 import static org.assertj.core.api.Assertions.assertThat;

@@ -1,7 +1,10 @@
-package io.muster.controller.decide.handover;
+package io.muster.controller.decide.copies;
 
+import io.muster.controller.decide.handover.ElectLeader;
+import io.muster.controller.decide.handover.LeaseOver;
+import io.muster.controller.decide.handover.ReportReady;
 import static io.muster.controller.decide.Refusals.assertRefused;
-import static io.muster.controller.decide.handover.DurableCluster.unclean;
+import static io.muster.controller.decide.copies.DurableCluster.unclean;
 import static io.muster.metadata.image.PartitionState.NONE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

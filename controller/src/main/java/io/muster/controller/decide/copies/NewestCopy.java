@@ -1,4 +1,4 @@
-package io.muster.controller.decide.handover;
+package io.muster.controller.decide.copies;
 
 import static io.muster.metadata.image.PartitionState.NONE;
 
@@ -35,7 +35,7 @@ import java.util.stream.IntStream;
  * best copy cannot run the resource. It first waits for one session timeout after an election, and at most 8 s, so that brokers which the
  * backup does not list can register.
  */
-final class NewestCopy {
+public final class NewestCopy {
     /**
      * The best reported copy.
      *
@@ -43,7 +43,7 @@ final class NewestCopy {
      * @param basis why this one, a clause
      * @param doubt why a newer copy may exist, a clause; empty if the reports rule that out
      */
-    record Choice(int broker, String basis, String doubt) {}
+    public record Choice(int broker, String basis, String doubt) {}
 
     private final MetadataImage image;
     private final BrokerIndex brokers;
@@ -52,7 +52,7 @@ final class NewestCopy {
     private final List<Integer> unreported = new ArrayList<>();
     private final List<Integer> undeclared = new ArrayList<>();
 
-    NewestCopy(MetadataImage image, BrokerIndex brokers, DecisionContext context) {
+    public NewestCopy(MetadataImage image, BrokerIndex brokers, DecisionContext context) {
         this.image = image;
         this.brokers = brokers;
         this.evidence = context.evidence();
@@ -67,7 +67,7 @@ final class NewestCopy {
     }
 
     /** For a partition that has had no leader since a restore or a recovery. */
-    Choice afterRestore(PartitionState state) {
+    public Choice afterRestore(PartitionState state) {
         List<ReportedCopy> all = IntStream.concat(
                         Arrays.stream(state.replicas()),
                         reports.copies(state).keySet().stream().mapToInt(Integer::intValue))
@@ -104,11 +104,11 @@ final class NewestCopy {
     }
 
     /** True while a broker that the backup does not list may still register with a newer copy. */
-    boolean isEarly() {
+    public boolean isEarly() {
         return reports.mayLackBrokers();
     }
 
-    void checkNotEarly(Refusal refusal) {
+    public void checkNotEarly(Refusal refusal) {
         if (isEarly()) {
             throw refusal.retry("further brokers may still register with this new controller; retry in a few seconds");
         }
@@ -118,7 +118,7 @@ final class NewestCopy {
      * Why continuing from {@code holder} with these replicas could overwrite or abandon a newer copy, as a clause; empty if it cannot. A broker
      * that is not among them and has not returned since the restore keeps its copy as a forgotten one.
      */
-    Optional<String> riskOf(PartitionState state, int holder, List<Integer> replicas) {
+    public Optional<String> riskOf(PartitionState state, int holder, List<Integer> replicas) {
         Set<Integer> reporting = reports.copies(state).keySet();
         IntFunction<ReportedCopy> copies = ReportedCopy.finder(reports, state);
         ReportedCopy named = copies.apply(holder);

@@ -1,5 +1,11 @@
-package io.muster.controller.decide.handover;
+package io.muster.controller.decide.copies;
 
+import io.muster.controller.decide.handover.CorrectReplicas;
+import io.muster.controller.decide.handover.ElectLeader;
+import io.muster.controller.decide.handover.ReassignPartition;
+import io.muster.controller.decide.handover.ReportLostReplicas;
+import io.muster.controller.decide.handover.ReportReady;
+import io.muster.controller.decide.handover.ReportWritten;
 import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.PieceLimits;
 import io.muster.controller.decide.cluster.BeginGeneration;

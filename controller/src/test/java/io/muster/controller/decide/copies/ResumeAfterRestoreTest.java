@@ -1,5 +1,7 @@
-package io.muster.controller.decide.handover;
+package io.muster.controller.decide.copies;
 
+import io.muster.controller.decide.handover.ElectLeader;
+import io.muster.controller.decide.handover.GrantLeaderless;
 import static io.muster.metadata.image.PartitionState.NONE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
