@@ -1,5 +1,6 @@
 package io.muster.controller.session;
 
+import io.muster.metadata.image.MetadataImage;
 import io.muster.controller.liveness.SessionRegistry;
 import io.muster.controller.observed.ObservedStatus;
 import io.muster.controller.submit.Submitter;
@@ -22,12 +23,20 @@ public record SessionContext(
         ReportBudget reportBudget,
         CheckpointQueue checkpoints,
 
-        Supplier<ObservedStatus> observed,
+        Supplier<ObservedStatus> observedInTerm,
         ReportedPositions positions,
         ReportedCopies copies,
         ToLongFunction<Broker> dataStamps,
         SessionRelays relays) {
     SessionSettings settings() {
         return inForce.get();
+    }
+
+    MetadataImage image() {
+        return controller.image();
+    }
+
+    ObservedStatus observed() {
+        return observedInTerm.get();
     }
 }
