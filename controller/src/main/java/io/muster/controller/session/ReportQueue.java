@@ -1,5 +1,6 @@
 package io.muster.controller.session;
 
+import java.util.function.Predicate;
 import com.google.protobuf.MessageLite;
 import io.muster.controller.decide.Command;
 import io.muster.controller.decide.balance.ReportLoads;
@@ -189,8 +190,9 @@ final class ReportQueue {
     /** Takes the first report and all that can be joined to it. */
     private Report merged() {
         Report first = waiting.removeFirst();
-        long size = first.bytes();
-        if (first.command() instanceof LeaveElections leave) {
+        Command<?> command = first.command();
+        if (command instanceof LeaveElections leave) {
+            long size = first.bytes();
             // Leaves alternate with their releases. A leave may overtake a release, which lets those be joined too.
             List<EntryRef> all = new ArrayList<>(leave.entries());
             for (Iterator<Report> later = waiting.iterator(); later.hasNext(); ) {
@@ -205,44 +207,31 @@ final class ReportQueue {
             }
             return new Report(new LeaveElections(broker, epoch, all), size);
         }
-        if (first.command() instanceof ReportReleased released) {
-            List<Released> all = new ArrayList<>(released.released());
-            while (next() instanceof ReportReleased more) {
-                size += waiting.removeFirst().bytes();
-                all.addAll(more.released());
-            }
-            return new Report(new ReportReleased(broker, epoch, List.copyOf(all)), size);
+        if (command instanceof ReportReleased) {
+            return join(first, ReportReleased.class, any -> true, ReportReleased::released, all -> new ReportReleased(broker, epoch, all));
         }
-        if (first.command() instanceof ReportReady ready && ready.unready().isEmpty()) {
-            List<PartitionRefs> all = new ArrayList<>(ready.ready());
-            while (next() instanceof ReportReady more && more.unready().isEmpty()) {
-                size += waiting.removeFirst().bytes();
-                all.addAll(more.ready());
-            }
-            return new Report(new ReportReady(broker, epoch, List.copyOf(all), List.of()), size);
+        if (command instanceof ReportReady ready && ready.unready().isEmpty()) {
+            return join(first, ReportReady.class, more -> more.unready().isEmpty(), ReportReady::ready, all -> new ReportReady(broker, epoch, all, List.of()));
         }
-        if (first.command() instanceof ReportWritten written) {
-            List<PartitionRefs> all = new ArrayList<>(written.written());
-            while (next() instanceof ReportWritten more) {
-                size += waiting.removeFirst().bytes();
-                all.addAll(more.written());
-            }
-            return new Report(new ReportWritten(broker, epoch, all), size);
+        if (command instanceof ReportWritten) {
+            return join(first, ReportWritten.class, any -> true, ReportWritten::written, all -> new ReportWritten(broker, epoch, all));
         }
-        if (first.command() instanceof ChangeReadySets changes) {
-            List<ReadyChange> all = new ArrayList<>(changes.changes());
-            while (next() instanceof ChangeReadySets more) {
-                size += waiting.removeFirst().bytes();
-                all.addAll(more.changes());
-            }
-            return new Report(new ChangeReadySets(broker, epoch, all), size);
+        if (command instanceof ChangeReadySets) {
+            return join(first, ChangeReadySets.class, any -> true, ChangeReadySets::changes, all -> new ChangeReadySets(broker, epoch, all));
         }
         return first;
     }
 
-    private @Nullable Command<?> next() {
-        Report next = waiting.peekFirst();
-        return next == null ? null : next.command();
+    /** Takes the reports of the same kind that directly follow {@code first}, and makes one command of their parts. */
+    private <C, T> Report join(Report first, Class<C> kind, Predicate<C> mayJoin, Function<C, List<T>> parts, Function<List<T>, Command<?>> command) {
+        List<T> all = new ArrayList<>(parts.apply(kind.cast(first.command())));
+        long size = first.bytes();
+        while (!waiting.isEmpty() && kind.isInstance(waiting.getFirst().command()) && mayJoin.test(kind.cast(waiting.getFirst().command()))) {
+            Report more = waiting.removeFirst();
+            size += more.bytes();
+            all.addAll(parts.apply(kind.cast(more.command())));
+        }
+        return new Report(command.apply(List.copyOf(all)), size);
     }
 
     private void arrived(Report report, @Nullable Throwable error) {
