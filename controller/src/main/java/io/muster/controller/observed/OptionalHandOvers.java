@@ -1,5 +1,6 @@
 package io.muster.controller.observed;
 
+import java.util.HashMap;
 import io.muster.controller.decide.handover.CancelHandOver;
 import io.muster.controller.decide.handover.PlannedHandOvers;
 import io.muster.log.v1.CauseKind;
@@ -29,13 +30,15 @@ import java.util.concurrent.ConcurrentHashMap;
  * <p>One thread calls {@link #load}, {@link #follow} and {@link #require}; any thread may ask.
  */
 public final class OptionalHandOvers {
+    private record Release(long resourceId, int partition, long leaderEpoch) {}
+
     /** The slots of hand-overs and reassignments that are required because of their cause. */
     private final Set<Integer> ordered = ConcurrentHashMap.newKeySet();
 
     private final Map<Integer, Long> shutdownTimeoutsMs = new ConcurrentHashMap<>();
 
     /** By broker, its last report. */
-    private final Map<Integer, List<ReleaseProgress>> progress = new ConcurrentHashMap<>();
+    private final Map<Integer, Map<Release, ReleaseProgress>> progress = new ConcurrentHashMap<>();
 
     private volatile MetadataImage image = MetadataImage.EMPTY;
 
@@ -87,18 +90,18 @@ public final class OptionalHandOvers {
         if (releases.isEmpty()) {
             progress.remove(broker);
         } else {
-            progress.put(broker, releases);
+            Map<Release, ReleaseProgress> indexed = new HashMap<>();
+            for (ReleaseProgress each : releases) {
+                indexed.putIfAbsent(new Release(each.getResourceId(), each.getPartition(), each.getLeaderEpoch()), each);
+            }
+            progress.put(broker, indexed);
         }
     }
 
     /** What the old owner has reported about a hand-over; the default instance if nothing. */
     public ReleaseProgress progressOf(PartitionState state) {
-        return progress.getOrDefault(state.releasing(), List.of()).stream()
-                .filter(each -> each.getPartition() == state.partition()
-                        && each.getResourceId() == state.resource().id()
-                        && each.getLeaderEpoch() == state.leaderEpoch())
-                .findFirst()
-                .orElse(ReleaseProgress.getDefaultInstance());
+        Release release = new Release(state.resource().id(), state.partition(), state.leaderEpoch());
+        return progress.getOrDefault(state.releasing(), Map.of()).getOrDefault(release, ReleaseProgress.getDefaultInstance());
     }
 
     /** 0 if the broker has not said. */
