@@ -90,9 +90,13 @@ public record Broker(
 
     /** True if it has all of {@code wanted}, with the same values. An entry counts as the code tag of its election. */
     public boolean carries(Map<String, String> wanted) {
-        Map<String, String> carried = tags(); // has a tag for each job, and its entry set is searched linearly
         return CodeTags.without(entries.keySet(), wanted).entrySet().stream()
-                .allMatch(tag -> tag.getValue().equals(carried.get(tag.getKey())));
+                .allMatch(tag -> tag.getValue().equals(sourceOf(tag.getKey()).get(tag.getKey())));
+    }
+
+    /** The map that decides one of its {@link #tags}. Placement asks often, so this copies nothing. */
+    private Map<String, String> sourceOf(String tag) {
+        return orders.traits().hasTags() && !CodeTags.is(tag) ? orders.traits().getTags().getTagsMap() : configuredTags;
     }
 
     /** True if it has entered the election of this resource. */
