@@ -240,8 +240,7 @@ public record SetPolicy(AlterResourceRequest request) implements AdminCommand<Cr
     /** A broker without a list of its stored partitions could neither keep its replicas up to date nor start again. */
     private void checkLists(Resource altered, MetadataImage image) {
         List<Integer> holders = image.brokerStream()
-                .filter(broker -> Handlers.lacksOnlyList(broker, altered)
-                        && image.resourcesOn(broker.id()).stream().anyMatch(held -> held.id() == altered.id()))
+                .filter(broker -> Handlers.holdsWithoutList(image, broker, altered))
                 .map(Broker::id)
                 .toList();
         if (!holders.isEmpty()) {

@@ -51,6 +51,11 @@ public final class Handlers {
         return lacksList(broker, resource) && hasWorkload(broker, resource);
     }
 
+    /** True if the broker {@linkplain #lacksOnlyList lacks only the list}, and has a replica of the resource. */
+    public static boolean holdsWithoutList(MetadataImage image, Broker broker, Resource resource) {
+        return lacksOnlyList(broker, resource) && image.resourcesOn(broker.id()).stream().anyMatch(held -> held.id() == resource.id());
+    }
+
     private static boolean lacksList(Broker broker, Resource resource) {
         return StoredLists.isRequiredBy(resource) && StoredLists.isMissingOn(broker);
     }
