@@ -1,5 +1,6 @@
 package io.muster.client.status;
 
+import java.util.function.BiFunction;
 import static io.muster.client.status.Findings.finding;
 import static io.muster.rpc.v1.Finding.Severity.CRITICAL;
 import static io.muster.rpc.v1.Finding.Severity.HEALTHY;
@@ -191,18 +192,9 @@ final class ObservedFindings {
         List<BrokerInfo> brokers = cluster.getBrokersList().stream()
                 .filter(broker -> BrokerHealth.servedOnlyElsewhere(broker).isPresent())
                 .toList();
-        String all =
-                Findings.named("broker", brokers.stream().map(BrokerInfo::getId).toList());
-        return brokers.stream()
-                .findFirst()
-                .map(first -> finding(
-                        WARNING,
-                        BrokerHealth.describe(
-                                        "Broker " + first.getId(),
-                                        BrokerHealth.servedOnlyElsewhere(first).orElseThrow())
-                                + ". Check the version and configuration of " + all + " before you restart any other.",
-                        "muster brokers describe " + first.getId(),
-                        "MusterCallbacksFail"));
+        return failingCallbacks(WARNING, brokers, (first, all) ->
+                BrokerHealth.describe("Broker " + first.getId(), BrokerHealth.servedOnlyElsewhere(first).orElseThrow())
+                        + ". Check the version and configuration of " + all + " before you restart any other.");
     }
 
     /**
@@ -214,19 +206,17 @@ final class ObservedFindings {
                 .filter(broker ->
                         RolloutGates.of(broker).filter(RolloutGates::hasFailed).isPresent())
                 .toList();
-        String all =
-                Findings.named("broker", brokers.stream().map(BrokerInfo::getId).toList());
+        return failingCallbacks(HEALTHY, brokers, (first, all) ->
+                (brokers.size() == 1 ? "" : "Failures have closed the rollout gates of " + all + ". ")
+                        + RolloutGates.describe("Broker " + first.getId(), RolloutGates.of(first).orElseThrow()) + ".");
+    }
+
+    /** @param sentence gets the first of the brokers, and the names of all */
+    private static Optional<Finding> failingCallbacks(Finding.Severity level, List<BrokerInfo> brokers, BiFunction<BrokerInfo, String, String> sentence) {
+        String all = Findings.named("broker", brokers.stream().map(BrokerInfo::getId).toList());
         return brokers.stream()
                 .findFirst()
-                .map(first -> finding(
-                        HEALTHY,
-                        (brokers.size() == 1 ? "" : "Failures have closed the rollout gates of " + all + ". ")
-                                + RolloutGates.describe(
-                                        "Broker " + first.getId(),
-                                        RolloutGates.of(first).orElseThrow())
-                                + ".",
-                        "muster brokers describe " + first.getId(),
-                        "MusterCallbacksFail"));
+                .map(first -> finding(level, sentence.apply(first, all), "muster brokers describe " + first.getId(), "MusterCallbacksFail"));
     }
 
     private static Optional<Finding> failingJobs(ClusterStatus cluster) {
