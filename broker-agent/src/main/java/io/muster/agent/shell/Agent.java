@@ -162,7 +162,7 @@ public final class Agent implements AutoCloseable {
                 new SplittableRandom(),
                 new Outputs(session, voters, feed, application, entries, runner, stages, inbox),
                 new AgentListeners(listener, leaseEvents));
-        this.timer = new SessionTimer(core, inbox, CLOCK, voters);
+        this.timer = new SessionTimer(core, CLOCK, voters);
         this.leaseNs = core.leaseNs();
         this.releaseNs = core.releaseTime().toNanos();
         this.status = new AgentStatus(

@@ -33,15 +33,13 @@ final class SessionTimer implements AutoCloseable {
     private final Alarm leaseCheck = new Alarm(LEASE_THREAD, "the lease's timer", this::checkLease);
     private final Alarm sessionCheck = SharedThreads.alarm("the session's timer", this::keepSession);
     private final AgentCore core;
-    private final Inbox inbox;
     private final LeaseClock clock;
     private final VoterConnections voters;
     /** When the current turn began, or when the next one is due. */
     private volatile long turnNs = NOT_STARTED;
 
-    SessionTimer(AgentCore core, Inbox inbox, LeaseClock clock, VoterConnections voters) {
+    SessionTimer(AgentCore core, LeaseClock clock, VoterConnections voters) {
         this.core = core;
-        this.inbox = inbox;
         this.clock = clock;
         this.voters = voters;
     }
@@ -93,12 +91,17 @@ final class SessionTimer implements AutoCloseable {
     }
 
     private void keepSession() {
-        if (isAgentBusy()) {
-            core.keepAlive(clock.getAsLong());
-        }
-        voters.maintain(System.nanoTime());
-        if (!voters.isIdle()) {
-            sessionCheck.within(PERIOD_MS);
+        boolean isIdle = false; // a check that throws is repeated
+        try {
+            if (isAgentBusy()) {
+                core.keepAlive(clock.getAsLong());
+            }
+            voters.maintain(System.nanoTime());
+            isIdle = voters.isIdle();
+        } finally {
+            if (!isIdle) {
+                sessionCheck.within(PERIOD_MS);
+            }
         }
     }
 
