@@ -1,11 +1,11 @@
 package io.muster.controller.duties;
 
+import io.muster.controller.decide.CopyReports;
 import io.muster.controller.decide.DecisionContext;
+import io.muster.controller.decide.Evidence;
 import io.muster.controller.observed.Observation;
 import io.muster.controller.observed.ObservedStatus;
 import io.muster.controller.placement.rules.BrokerIndex;
-import io.muster.controller.decide.CopyReports;
-import io.muster.controller.decide.Evidence;
 import io.muster.controller.placement.rules.ReplacementDelay;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;

@@ -80,7 +80,8 @@ public final class DataProblems {
             if (!lacking.isEmpty()
                     && (running.stream().noneMatch(broker -> handlers.handles(broker, resource))
                             || lacking.stream()
-                                    .anyMatch(broker -> Handlers.holdsWithoutList(image, broker, resource) && leadsWithoutSuccessor(image, handlers, broker, resource)))) {
+                                    .anyMatch(broker -> Handlers.holdsWithoutList(image, broker, resource)
+                                            && leadsWithoutSuccessor(image, handlers, broker, resource)))) {
                 return Optional.of("The durable resource " + resource.name()
                         + " needs brokers that list their stored partitions, and the application on "
                         + Sentences.first(

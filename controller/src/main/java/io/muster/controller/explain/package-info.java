@@ -1,5 +1,5 @@
 /**
- * Why partitions and brokers are as they are, in sentences. It asks the rules of {@link io.muster.controller.placement}, so an
+ * Why partitions and brokers are as they are, in sentences. It asks {@link io.muster.controller.placement.rules}, so an
  * explanation cannot differ from the reason.
  */
 @NullMarked

@@ -1,11 +1,11 @@
 package io.muster.controller.observed;
 
 import io.muster.client.status.RolloutGates;
-import io.muster.controller.placement.rules.Candidacies;
-import io.muster.controller.placement.election.Dormancy;
 import io.muster.controller.decide.Evidence;
-import io.muster.controller.placement.rules.Handlers;
 import io.muster.controller.decide.Owners;
+import io.muster.controller.placement.election.Dormancy;
+import io.muster.controller.placement.rules.Candidacies;
+import io.muster.controller.placement.rules.Handlers;
 import io.muster.controller.placement.rules.RecentFailures;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;

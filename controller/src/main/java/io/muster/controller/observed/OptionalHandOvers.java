@@ -1,6 +1,5 @@
 package io.muster.controller.observed;
 
-import java.util.HashMap;
 import io.muster.controller.decide.handover.CancelHandOver;
 import io.muster.controller.decide.handover.PlannedHandOvers;
 import io.muster.log.v1.CauseKind;
@@ -13,6 +12,7 @@ import io.muster.metadata.image.broker.Broker;
 import io.muster.rpc.v1.OptionalReleases;
 import io.muster.rpc.v1.PartitionRefs;
 import io.muster.rpc.v1.ReleaseProgress;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.PrimitiveIterator;
@@ -92,7 +92,8 @@ public final class OptionalHandOvers {
         } else {
             Map<Release, ReleaseProgress> indexed = new HashMap<>();
             for (ReleaseProgress each : releases) {
-                indexed.putIfAbsent(new Release(each.getResourceId(), each.getPartition(), each.getLeaderEpoch()), each);
+                indexed.putIfAbsent(
+                        new Release(each.getResourceId(), each.getPartition(), each.getLeaderEpoch()), each);
             }
             progress.put(broker, indexed);
         }
@@ -101,7 +102,8 @@ public final class OptionalHandOvers {
     /** What the old owner has reported about a hand-over; the default instance if nothing. */
     public ReleaseProgress progressOf(PartitionState state) {
         Release release = new Release(state.resource().id(), state.partition(), state.leaderEpoch());
-        return progress.getOrDefault(state.releasing(), Map.of()).getOrDefault(release, ReleaseProgress.getDefaultInstance());
+        return progress.getOrDefault(state.releasing(), Map.of())
+                .getOrDefault(release, ReleaseProgress.getDefaultInstance());
     }
 
     /** 0 if the broker has not said. */

@@ -1,7 +1,7 @@
 package io.muster.controller.observed;
 
-import io.muster.controller.decide.balance.ContinueHandOvers.Request;
 import io.muster.controller.decide.Owners;
+import io.muster.controller.decide.balance.ContinueHandOvers.Request;
 import io.muster.metadata.image.PartitionState;
 import io.muster.rpc.v1.HandOverRequest;
 import java.util.ArrayList;

@@ -2,9 +2,9 @@ package io.muster.controller.observed;
 
 import io.muster.config.BrokerKeys;
 import io.muster.config.Settings;
+import io.muster.controller.placement.MovePriority;
 import io.muster.controller.placement.rules.Blocker;
 import io.muster.controller.placement.rules.BrokerIndex;
-import io.muster.controller.placement.MovePriority;
 import io.muster.controller.placement.rules.RecentFailures.Stall;
 import io.muster.controller.placement.rules.ReplacementDelay;
 import io.muster.controller.placement.rules.ReplicaId;

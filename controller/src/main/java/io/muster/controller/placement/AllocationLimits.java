@@ -1,8 +1,8 @@
 package io.muster.controller.placement;
 
-import io.muster.controller.placement.rules.ReplacementDelay;
 import io.muster.config.ControllerKeys;
 import io.muster.config.Settings;
+import io.muster.controller.placement.rules.ReplacementDelay;
 
 /**
  * The settings that limit moves.

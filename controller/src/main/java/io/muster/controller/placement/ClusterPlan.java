@@ -1,17 +1,17 @@
 package io.muster.controller.placement;
 
-import io.muster.controller.placement.rules.BrokerIndex;
-import io.muster.controller.placement.load.CapacityLeft;
-import io.muster.controller.placement.load.ClusterLoads;
 import io.muster.controller.placement.count.FairShares;
 import io.muster.controller.placement.count.LeaderOrder;
-import io.muster.controller.placement.load.LoadBalancer;
 import io.muster.controller.placement.count.PartitionGroup;
-import io.muster.controller.placement.rules.RedirectOrder;
 import io.muster.controller.placement.count.ReplicaMoves;
 import io.muster.controller.placement.count.ReplicaTable;
-import io.muster.controller.placement.rules.Separation;
 import io.muster.controller.placement.count.TotalEvenness;
+import io.muster.controller.placement.load.CapacityLeft;
+import io.muster.controller.placement.load.ClusterLoads;
+import io.muster.controller.placement.load.LoadBalancer;
+import io.muster.controller.placement.rules.BrokerIndex;
+import io.muster.controller.placement.rules.RedirectOrder;
+import io.muster.controller.placement.rules.Separation;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.resource.Resource;

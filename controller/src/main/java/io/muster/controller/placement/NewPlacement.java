@@ -1,14 +1,14 @@
 package io.muster.controller.placement;
 
-import io.muster.controller.placement.rules.BrokerIndex;
-import io.muster.controller.placement.load.CapacityLeft;
 import io.muster.controller.placement.count.FairShares;
 import io.muster.controller.placement.count.LeaderOrder;
 import io.muster.controller.placement.count.PartitionGroup;
 import io.muster.controller.placement.count.ReplicaMoves;
 import io.muster.controller.placement.count.ReplicaTable;
-import io.muster.controller.placement.rules.Separation;
 import io.muster.controller.placement.count.StableHash;
+import io.muster.controller.placement.load.CapacityLeft;
+import io.muster.controller.placement.rules.BrokerIndex;
+import io.muster.controller.placement.rules.Separation;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.resource.Resource;
 

@@ -1,14 +1,14 @@
 package io.muster.controller.placement;
 
-import io.muster.controller.placement.rules.BrokerIndex;
+import io.muster.controller.placement.count.FairShares;
+import io.muster.controller.placement.count.PartitionGroup;
+import io.muster.controller.placement.count.ReplicaTable;
 import io.muster.controller.placement.load.CapacityLeft;
 import io.muster.controller.placement.load.ClusterLoads;
-import io.muster.controller.placement.rules.Colocation;
-import io.muster.controller.placement.count.FairShares;
 import io.muster.controller.placement.load.LoadTotals;
-import io.muster.controller.placement.count.PartitionGroup;
+import io.muster.controller.placement.rules.BrokerIndex;
+import io.muster.controller.placement.rules.Colocation;
 import io.muster.controller.placement.rules.Question;
-import io.muster.controller.placement.count.ReplicaTable;
 import io.muster.controller.placement.rules.Separation;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;

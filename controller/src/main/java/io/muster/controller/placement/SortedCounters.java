@@ -1,6 +1,7 @@
 package io.muster.controller.placement;
 
 import io.muster.controller.placement.count.StableHash;
+
 /**
  * Hands out items that each must be taken a given number of times, several different ones at a time: always those with the
  * most left, and among equals by stable hash. If no count is above the number of rounds and their sum is rounds × width, every

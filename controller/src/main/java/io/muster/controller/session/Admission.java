@@ -1,62 +1,22 @@
 package io.muster.controller.session;
 
-import io.muster.metadata.storage.JoinedLog;
-import io.muster.controller.decide.Command;
-import io.muster.controller.decide.balance.ContinueHandOvers;
 import io.muster.controller.decide.cluster.RaiseLevel;
-import io.muster.controller.decide.handover.CorrectReplicas;
-import io.muster.controller.decide.membership.AnnounceEndpoints;
-import io.muster.controller.decide.membership.FenceBroker;
 import io.muster.controller.decide.membership.RegisterBroker;
-import io.muster.controller.decide.membership.StopBroker;
-import io.muster.controller.decide.membership.UnfenceBroker;
-import io.muster.controller.liveness.Renewal;
-import io.muster.controller.liveness.RenewalSink;
-import io.muster.controller.liveness.SessionEnd;
-import io.muster.controller.observed.BrokerReport;
-import io.muster.controller.observed.ObservedStatus;
-import io.muster.controller.observed.OwnerRequests;
-import io.muster.controller.submit.Errors;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
-import io.muster.log.v1.BrokerState;
-import io.muster.log.v1.CauseKind;
-import io.muster.logging.SafeLogger;
-import io.muster.metadata.image.Checkpoint;
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
-import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.broker.RemovedBroker;
-import io.muster.metadata.image.resource.Resource;
 import io.muster.metadata.record.PeerVersion;
 import io.muster.metadata.storage.ClusterId;
-import io.muster.rpc.v1.CheckpointSave;
-import io.muster.rpc.v1.ConnectionPath;
-import io.muster.rpc.v1.ControllerFailures;
-import io.muster.rpc.v1.CopyReport;
-import io.muster.rpc.v1.Farewell;
-import io.muster.rpc.v1.HandOverRequest;
-import io.muster.rpc.v1.HandOverRequests;
-import io.muster.rpc.v1.Heartbeat;
-import io.muster.rpc.v1.LeaseRenewal;
-import io.muster.rpc.v1.LostReplica;
+import io.muster.metadata.storage.JoinedLog;
 import io.muster.rpc.v1.RefusalCode;
 import io.muster.rpc.v1.Register;
-import io.muster.rpc.v1.Registration;
-import io.muster.rpc.v1.ReplicaPosition;
-import io.muster.rpc.v1.SessionDown;
-import io.muster.rpc.v1.SessionRefused;
-import io.muster.rpc.v1.SessionUp;
-import io.muster.task.ExponentialBackoff;
 import io.muster.text.OneLine;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.event.Level;
 
 /**
  * Judges one registration on the controller, and words its refusal. It keeps only the request: the registration is a fact of the log, so
@@ -77,7 +37,8 @@ final class Admission {
 
     /** The checks that need no decision; empty if the broker passes them. */
     Optional<SessionRefusal> check() {
-        PeerVersion software = new PeerVersion(register.getBroker().getProtocol(), register.getBroker().getVersion());
+        PeerVersion software = new PeerVersion(
+                register.getBroker().getProtocol(), register.getBroker().getVersion());
         if (!register.getClusterId().equals(context.clusterId())) {
             return refuse(RefusalCode.WRONG_CLUSTER, otherCluster());
         }

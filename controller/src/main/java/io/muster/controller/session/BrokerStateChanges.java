@@ -1,61 +1,27 @@
 package io.muster.controller.session;
 
 import io.muster.controller.decide.Command;
-import io.muster.controller.decide.balance.ContinueHandOvers;
-import io.muster.controller.decide.cluster.RaiseLevel;
 import io.muster.controller.decide.handover.CorrectReplicas;
 import io.muster.controller.decide.membership.AnnounceEndpoints;
 import io.muster.controller.decide.membership.FenceBroker;
-import io.muster.controller.decide.membership.RegisterBroker;
 import io.muster.controller.decide.membership.StopBroker;
 import io.muster.controller.decide.membership.UnfenceBroker;
 import io.muster.controller.liveness.Renewal;
-import io.muster.controller.liveness.RenewalSink;
-import io.muster.controller.liveness.SessionEnd;
-import io.muster.controller.observed.BrokerReport;
-import io.muster.controller.observed.ObservedStatus;
-import io.muster.controller.observed.OwnerRequests;
 import io.muster.controller.submit.Errors;
 import io.muster.error.ErrorCode;
-import io.muster.error.MusterException;
 import io.muster.log.v1.BrokerState;
 import io.muster.log.v1.CauseKind;
 import io.muster.logging.SafeLogger;
-import io.muster.metadata.image.Checkpoint;
-import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
-import io.muster.metadata.image.broker.RemovedBroker;
-import io.muster.metadata.image.resource.Resource;
-import io.muster.metadata.record.PeerVersion;
-import io.muster.metadata.storage.ClusterId;
-import io.muster.rpc.v1.CheckpointSave;
-import io.muster.rpc.v1.ConnectionPath;
-import io.muster.rpc.v1.ControllerFailures;
 import io.muster.rpc.v1.CopyReport;
 import io.muster.rpc.v1.Farewell;
-import io.muster.rpc.v1.HandOverRequest;
-import io.muster.rpc.v1.HandOverRequests;
 import io.muster.rpc.v1.Heartbeat;
-import io.muster.rpc.v1.LeaseRenewal;
-import io.muster.rpc.v1.LostReplica;
-import io.muster.rpc.v1.RefusalCode;
-import io.muster.rpc.v1.Register;
-import io.muster.rpc.v1.Registration;
-import io.muster.rpc.v1.ReplicaPosition;
-import io.muster.rpc.v1.SessionDown;
-import io.muster.rpc.v1.SessionRefused;
-import io.muster.rpc.v1.SessionUp;
 import io.muster.task.ExponentialBackoff;
 import io.muster.text.OneLine;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.event.Level;
 
 /**
  * Turns a session's heartbeats and its farewell into commands for the broker's state: unfence, stop, fence, endpoints and inventory. At most
@@ -107,8 +73,8 @@ final class BrokerStateChanges {
     /** Submits what the heartbeat asks for the broker's state. */
     void request(Heartbeat heartbeat) {
         if (heartbeat.hasEndpoints() && heartbeatsToSkip == 0) {
-            changeState(
-                    new AnnounceEndpoints(broker, epoch, heartbeat.getEndpoints().getEndpointsMap()));
+            changeState(new AnnounceEndpoints(
+                    broker, epoch, heartbeat.getEndpoints().getEndpointsMap()));
         }
         BrokerState state = context.registry().state(broker);
         String unhealthyReason = OneLine.of(heartbeat.getUnhealthyReason(), REASON_CHARS_MAX);
@@ -138,7 +104,8 @@ final class BrokerStateChanges {
             }
         } else if (wantsToStop
                 && !(state == BrokerState.STOPPING && heartbeat.getReleasedCount() > 0) // ReportReleased goes on
-                && (state == BrokerState.UNFENCED || context.image().work(broker).leaders() > 0)) {
+                && (state == BrokerState.UNFENCED
+                        || context.image().work(broker).leaders() > 0)) {
             changeState(new StopBroker(broker, epoch));
         }
     }

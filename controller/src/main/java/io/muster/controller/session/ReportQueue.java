@@ -1,6 +1,5 @@
 package io.muster.controller.session;
 
-import java.util.function.Predicate;
 import com.google.protobuf.MessageLite;
 import io.muster.controller.decide.Command;
 import io.muster.controller.decide.balance.ReportLoads;
@@ -24,8 +23,6 @@ import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.LeadReport;
 import io.muster.rpc.v1.LossesRecorded;
 import io.muster.rpc.v1.PartitionRefs;
-import io.muster.rpc.v1.ReadyChange;
-import io.muster.rpc.v1.Released;
 import io.muster.rpc.v1.ReplicaPosition;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -35,6 +32,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -208,25 +206,52 @@ final class ReportQueue {
             return new Report(new LeaveElections(broker, epoch, all), size);
         }
         if (command instanceof ReportReleased) {
-            return join(first, ReportReleased.class, any -> true, ReportReleased::released, all -> new ReportReleased(broker, epoch, all));
+            return join(
+                    first,
+                    ReportReleased.class,
+                    any -> true,
+                    ReportReleased::released,
+                    all -> new ReportReleased(broker, epoch, all));
         }
         if (command instanceof ReportReady ready && ready.unready().isEmpty()) {
-            return join(first, ReportReady.class, more -> more.unready().isEmpty(), ReportReady::ready, all -> new ReportReady(broker, epoch, all, List.of()));
+            return join(
+                    first,
+                    ReportReady.class,
+                    more -> more.unready().isEmpty(),
+                    ReportReady::ready,
+                    all -> new ReportReady(broker, epoch, all, List.of()));
         }
         if (command instanceof ReportWritten) {
-            return join(first, ReportWritten.class, any -> true, ReportWritten::written, all -> new ReportWritten(broker, epoch, all));
+            return join(
+                    first,
+                    ReportWritten.class,
+                    any -> true,
+                    ReportWritten::written,
+                    all -> new ReportWritten(broker, epoch, all));
         }
         if (command instanceof ChangeReadySets) {
-            return join(first, ChangeReadySets.class, any -> true, ChangeReadySets::changes, all -> new ChangeReadySets(broker, epoch, all));
+            return join(
+                    first,
+                    ChangeReadySets.class,
+                    any -> true,
+                    ChangeReadySets::changes,
+                    all -> new ChangeReadySets(broker, epoch, all));
         }
         return first;
     }
 
     /** Takes the reports of the same kind that directly follow {@code first}, and makes one command of their parts. */
-    private <C, T> Report join(Report first, Class<C> kind, Predicate<C> mayJoin, Function<C, List<T>> parts, Function<List<T>, Command<?>> command) {
+    private <C, T> Report join(
+            Report first,
+            Class<C> kind,
+            Predicate<C> mayJoin,
+            Function<C, List<T>> parts,
+            Function<List<T>, Command<?>> command) {
         List<T> all = new ArrayList<>(parts.apply(kind.cast(first.command())));
         long size = first.bytes();
-        while (!waiting.isEmpty() && kind.isInstance(waiting.getFirst().command()) && mayJoin.test(kind.cast(waiting.getFirst().command()))) {
+        while (!waiting.isEmpty()
+                && kind.isInstance(waiting.getFirst().command())
+                && mayJoin.test(kind.cast(waiting.getFirst().command()))) {
             Report more = waiting.removeFirst();
             size += more.bytes();
             all.addAll(parts.apply(kind.cast(more.command())));

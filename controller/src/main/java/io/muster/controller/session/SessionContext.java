@@ -1,9 +1,9 @@
 package io.muster.controller.session;
 
-import io.muster.metadata.image.MetadataImage;
 import io.muster.controller.liveness.SessionRegistry;
 import io.muster.controller.observed.ObservedStatus;
 import io.muster.controller.submit.Submitter;
+import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;

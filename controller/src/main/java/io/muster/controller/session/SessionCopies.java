@@ -1,7 +1,7 @@
 package io.muster.controller.session;
 
-import io.muster.controller.decide.handover.CorrectReplicas;
 import io.muster.controller.decide.copies.RecordInventory;
+import io.muster.controller.decide.handover.CorrectReplicas;
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;

@@ -1,61 +1,20 @@
 package io.muster.controller.session;
 
-import io.muster.controller.decide.Command;
 import io.muster.controller.decide.balance.ContinueHandOvers;
-import io.muster.controller.decide.cluster.RaiseLevel;
-import io.muster.controller.decide.handover.CorrectReplicas;
-import io.muster.controller.decide.membership.AnnounceEndpoints;
-import io.muster.controller.decide.membership.FenceBroker;
-import io.muster.controller.decide.membership.RegisterBroker;
-import io.muster.controller.decide.membership.StopBroker;
-import io.muster.controller.decide.membership.UnfenceBroker;
-import io.muster.controller.liveness.Renewal;
-import io.muster.controller.liveness.RenewalSink;
-import io.muster.controller.liveness.SessionEnd;
 import io.muster.controller.observed.BrokerReport;
 import io.muster.controller.observed.ObservedStatus;
 import io.muster.controller.observed.OwnerRequests;
-import io.muster.controller.submit.Errors;
-import io.muster.error.ErrorCode;
-import io.muster.error.MusterException;
-import io.muster.log.v1.BrokerState;
-import io.muster.log.v1.CauseKind;
-import io.muster.logging.SafeLogger;
-import io.muster.metadata.image.Checkpoint;
-import io.muster.metadata.image.Generation;
-import io.muster.metadata.image.MetadataImage;
-import io.muster.metadata.image.broker.Broker;
-import io.muster.metadata.image.broker.RemovedBroker;
-import io.muster.metadata.image.resource.Resource;
-import io.muster.metadata.record.PeerVersion;
-import io.muster.metadata.storage.ClusterId;
 import io.muster.rpc.v1.CheckpointSave;
-import io.muster.rpc.v1.ConnectionPath;
 import io.muster.rpc.v1.ControllerFailures;
-import io.muster.rpc.v1.CopyReport;
-import io.muster.rpc.v1.Farewell;
-import io.muster.rpc.v1.HandOverRequest;
-import io.muster.rpc.v1.HandOverRequests;
 import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.LeaseRenewal;
 import io.muster.rpc.v1.LostReplica;
 import io.muster.rpc.v1.RefusalCode;
-import io.muster.rpc.v1.Register;
-import io.muster.rpc.v1.Registration;
 import io.muster.rpc.v1.ReplicaPosition;
 import io.muster.rpc.v1.SessionDown;
-import io.muster.rpc.v1.SessionRefused;
-import io.muster.rpc.v1.SessionUp;
-import io.muster.task.ExponentialBackoff;
-import io.muster.text.OneLine;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.event.Level;
 
 /**
  * Passes on what a registered broker reports in one session: its status to {@link ObservedStatus}, its progress to the {@link ReportQueue},
@@ -90,9 +49,15 @@ final class SessionReports {
                 () -> context.settings().parking(),
                 context.submitter(),
                 context.reportBudget(),
-                refusal -> replies.send(SessionDown.newBuilder().setEntryRefusal(refusal).build()));
-        this.checkpoints = context.checkpoints().open(broker, epoch,
-                results -> replies.send(SessionDown.newBuilder().setCheckpointResults(results).build()));
+                refusal -> replies.send(
+                        SessionDown.newBuilder().setEntryRefusal(refusal).build()));
+        this.checkpoints = context.checkpoints()
+                .open(
+                        broker,
+                        epoch,
+                        results -> replies.send(SessionDown.newBuilder()
+                                .setCheckpointResults(results)
+                                .build()));
     }
 
     /** Returns a refusal if the broker reports more than the controller accepts. */
@@ -106,7 +71,8 @@ final class SessionReports {
                         heartbeat.getSucceededLate());
         BrokerReport report = (status == null ? BrokerReport.empty(epoch, nowNs) : status).with(heartbeat, nowNs);
         if (!report.fits(context.image())) {
-            return Optional.of(new SessionRefusal(RefusalCode.OVERLOADED, "Broker " + broker + " reports far more replicas than the cluster has."));
+            return Optional.of(new SessionRefusal(
+                    RefusalCode.OVERLOADED, "Broker " + broker + " reports far more replicas than the cluster has."));
         }
         status = report;
         if (heartbeat.hasStatus()) {
@@ -133,7 +99,8 @@ final class SessionReports {
                 : LeaseRenewal.getDefaultInstance();
 
         for (LostReplica lost : heartbeat.getLostReplicasList()) {
-            context.image().partition(lost.getResourceId(), lost.getPartition())
+            context.image()
+                    .partition(lost.getResourceId(), lost.getPartition())
                     .ifPresent(state -> context.positions().withdraw(state, broker));
         }
         List<ReplicaPosition> candidates =
@@ -142,7 +109,8 @@ final class SessionReports {
         queue.bring();
         continueHandOvers(heartbeat, nowNs); // after the releases, which make room for an offer
         if (!room) {
-            return Optional.of(new SessionRefusal(RefusalCode.OVERLOADED, "Too many reports of broker " + broker + " are queued at the controller."));
+            return Optional.of(new SessionRefusal(
+                    RefusalCode.OVERLOADED, "Too many reports of broker " + broker + " are queued at the controller."));
         }
         return Optional.empty();
     }

@@ -2,6 +2,7 @@ package io.muster.controller.duties;
 
 import io.muster.config.Settings;
 import io.muster.controller.decide.Command;
+import io.muster.controller.decide.CopyReports;
 import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.balance.ContinueHandOvers;
 import io.muster.controller.decide.handover.ChangeReadySets;
@@ -19,7 +20,6 @@ import io.muster.controller.observed.DepartedBrokers;
 import io.muster.controller.observed.ObservedStatus;
 import io.muster.controller.observed.OwnerRequests;
 import io.muster.controller.placement.AllocationLimits;
-import io.muster.controller.decide.CopyReports;
 import io.muster.controller.placement.rules.RecentFailures;
 import io.muster.controller.placement.rules.ReplacementDelay;
 import io.muster.controller.placement.rules.ReplicaId;

@@ -1,14 +1,14 @@
 package io.muster.controller.placement;
 
-import io.muster.controller.placement.rules.BrokerIndex;
-import io.muster.controller.placement.load.CapacityLeft;
-import io.muster.controller.placement.count.FairShares;
-import io.muster.controller.placement.count.PartitionGroup;
-import io.muster.controller.placement.count.ReplicaTable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.DecisionContext;
+import io.muster.controller.placement.count.FairShares;
+import io.muster.controller.placement.count.PartitionGroup;
+import io.muster.controller.placement.count.ReplicaTable;
+import io.muster.controller.placement.load.CapacityLeft;
+import io.muster.controller.placement.rules.BrokerIndex;
 import io.muster.log.v1.CauseKind;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;

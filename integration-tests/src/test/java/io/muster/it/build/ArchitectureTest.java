@@ -203,6 +203,31 @@ class ArchitectureTest {
             .mayOnlyAccessLayers("base", "lease", "readyset", "port")
             .ensureAllClassesAreContainedInArchitectureIgnoring(resideOutsideOfPackage("io.muster.agent.core.."));
 
+    /** The plans combine the other parts, and an election needs neither balancer. */
+    @ArchTest
+    static final ArchRule PLACEMENT_POINTS_DOWN = layeredArchitecture()
+            .consideringOnlyDependenciesInLayers()
+            .layer("rules")
+            .definedBy("io.muster.controller.placement.rules")
+            .layer("election")
+            .definedBy("io.muster.controller.placement.election")
+            .layer("count")
+            .definedBy("io.muster.controller.placement.count")
+            .layer("load")
+            .definedBy("io.muster.controller.placement.load")
+            .layer("plans")
+            .definedBy("io.muster.controller.placement")
+            .whereLayer("rules")
+            .mayNotAccessAnyLayer()
+            .whereLayer("election")
+            .mayOnlyAccessLayers("rules")
+            .whereLayer("count")
+            .mayOnlyAccessLayers("rules")
+            .whereLayer("load")
+            .mayOnlyAccessLayers("rules", "count")
+            .ensureAllClassesAreContainedInArchitectureIgnoring(
+                    resideOutsideOfPackage("io.muster.controller.placement.."));
+
     @ArchTest
     static final ArchRule A_BROKER_LOADS_NO_LOG_OF_ITS_OWN = noClasses()
             .that()

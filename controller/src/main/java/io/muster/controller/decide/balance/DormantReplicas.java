@@ -1,9 +1,9 @@
 package io.muster.controller.decide.balance;
 
 import io.muster.controller.decide.handover.PartitionTransitions;
+import io.muster.controller.placement.election.Dormancy;
 import io.muster.controller.placement.rules.BrokerIndex;
 import io.muster.controller.placement.rules.BrokerUse;
-import io.muster.controller.placement.election.Dormancy;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import java.util.Comparator;

@@ -1,10 +1,10 @@
 package io.muster.controller.decide.balance;
 
+import io.muster.controller.decide.Owners;
 import io.muster.controller.decide.handover.Departure;
 import io.muster.controller.decide.handover.PartitionTransitions;
 import io.muster.controller.decide.need.Need;
 import io.muster.controller.placement.MoveBudget;
-import io.muster.controller.decide.Owners;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import java.util.BitSet;

@@ -2,13 +2,13 @@ package io.muster.controller.decide.balance;
 
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.handover.PartitionTransitions;
-import io.muster.controller.placement.rules.Blocker;
-import io.muster.controller.placement.rules.BrokerIndex;
 import io.muster.controller.placement.ClusterPlan;
-import io.muster.controller.placement.rules.Colocation;
-import io.muster.controller.placement.rules.FinalReplicas;
 import io.muster.controller.placement.MoveBudget;
 import io.muster.controller.placement.MovePriority;
+import io.muster.controller.placement.rules.Blocker;
+import io.muster.controller.placement.rules.BrokerIndex;
+import io.muster.controller.placement.rules.Colocation;
+import io.muster.controller.placement.rules.FinalReplicas;
 import io.muster.controller.placement.rules.RecentFailures.Stall;
 import io.muster.controller.placement.rules.ReplicaId;
 import io.muster.metadata.image.MetadataImage;

@@ -3,8 +3,8 @@ package io.muster.controller.decide.balance;
 import static io.muster.metadata.image.PartitionState.NONE;
 
 import io.muster.controller.decide.handover.PartitionTransitions;
-import io.muster.controller.placement.rules.BrokerIndex;
 import io.muster.controller.placement.election.Election;
+import io.muster.controller.placement.rules.BrokerIndex;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;

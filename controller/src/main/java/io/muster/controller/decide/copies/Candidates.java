@@ -1,7 +1,6 @@
 package io.muster.controller.decide.copies;
 
 import io.muster.controller.placement.rules.BrokerIndex;
-import java.util.OptionalInt;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.rpc.v1.ReplicaPosition;
@@ -11,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;

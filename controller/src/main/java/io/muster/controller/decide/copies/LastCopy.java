@@ -2,8 +2,8 @@ package io.muster.controller.decide.copies;
 
 import static io.muster.metadata.image.PartitionState.NONE;
 
-import io.muster.controller.placement.rules.Blocker;
 import io.muster.controller.decide.Evidence;
+import io.muster.controller.placement.rules.Blocker;
 import io.muster.controller.placement.rules.Handlers;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionEdit;
@@ -19,7 +19,8 @@ public final class LastCopy {
     private LastCopy() {}
 
     /** Returns {@code after}, without the parts of the change that would forget the last complete copy or leave too few confirmed ones. */
-    public static PartitionState protect(MetadataImage image, Evidence evidence, PartitionState before, PartitionState after) {
+    public static PartitionState protect(
+            MetadataImage image, Evidence evidence, PartitionState before, PartitionState after) {
         if (!before.resource().isDurable()) {
             return after;
         }
@@ -52,7 +53,8 @@ public final class LastCopy {
     }
 
     /** True if {@code after} has enough confirmed copies to do without the replicas that only {@code before} has. */
-    public static boolean allowsDrops(MetadataImage image, Evidence evidence, PartitionState before, PartitionState after) {
+    public static boolean allowsDrops(
+            MetadataImage image, Evidence evidence, PartitionState before, PartitionState after) {
         if (!before.resource().isDurable() || before.leaderEpoch() == 0) {
             return true;
         }

@@ -2,12 +2,12 @@ package io.muster.controller.decide.copies;
 
 import static io.muster.metadata.image.PartitionState.NONE;
 
+import io.muster.controller.decide.CopyReports;
 import io.muster.controller.decide.DecisionContext;
+import io.muster.controller.decide.Evidence;
 import io.muster.controller.decide.Refusal;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.placement.rules.BrokerIndex;
-import io.muster.controller.decide.CopyReports;
-import io.muster.controller.decide.Evidence;
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;

@@ -1,7 +1,7 @@
 package io.muster.controller.decide.copies;
 
-import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.CopyReports;
+import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.placement.rules.Handlers;
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;

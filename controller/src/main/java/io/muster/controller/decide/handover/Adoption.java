@@ -1,8 +1,8 @@
 package io.muster.controller.decide.handover;
 
 import io.muster.controller.decide.FencingHold;
-import io.muster.controller.placement.rules.BrokerIndex;
 import io.muster.controller.placement.election.Elections;
+import io.muster.controller.placement.rules.BrokerIndex;
 import io.muster.metadata.image.PartitionEdit;
 import io.muster.metadata.image.PartitionState;
 import java.util.Arrays;

@@ -1,11 +1,11 @@
 package io.muster.controller.decide.handover;
 
-import io.muster.controller.decide.copies.LastCopy;
 import io.muster.controller.decide.Command;
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.KnownBrokers;
 import io.muster.controller.decide.Sentences;
+import io.muster.controller.decide.copies.LastCopy;
 import io.muster.log.v1.CauseKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;

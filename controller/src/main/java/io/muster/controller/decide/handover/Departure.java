@@ -1,8 +1,8 @@
 package io.muster.controller.decide.handover;
 
-import io.muster.controller.placement.rules.Blocker;
 import io.muster.controller.placement.election.Election;
 import io.muster.controller.placement.election.Elections;
+import io.muster.controller.placement.rules.Blocker;
 import io.muster.log.v1.OwnershipMode;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionEdit;

@@ -1,10 +1,10 @@
 package io.muster.controller.decide.handover;
 
-import io.muster.controller.decide.copies.Candidates;
 import io.muster.controller.decide.Command;
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.Sentences;
+import io.muster.controller.decide.copies.Candidates;
 import io.muster.controller.placement.rules.Blocker;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.OperationState;

@@ -1,13 +1,13 @@
 package io.muster.controller.decide.handover;
 
-import io.muster.controller.decide.copies.LastCopy;
-import io.muster.controller.decide.copies.NewestCopy;
 import static io.muster.metadata.image.PartitionState.NONE;
 
-import io.muster.controller.placement.rules.Blocker;
-import io.muster.controller.placement.rules.BrokerIndex;
+import io.muster.controller.decide.copies.LastCopy;
+import io.muster.controller.decide.copies.NewestCopy;
 import io.muster.controller.placement.election.Election;
 import io.muster.controller.placement.election.Elections;
+import io.muster.controller.placement.rules.Blocker;
+import io.muster.controller.placement.rules.BrokerIndex;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionEdit;
 import io.muster.metadata.image.PartitionState;

@@ -1,20 +1,20 @@
 package io.muster.controller.decide.handover;
 
+import static io.muster.metadata.image.PartitionState.NONE;
+
 import io.muster.controller.decide.copies.Candidates;
 import io.muster.controller.decide.copies.EligibleReplicas;
 import io.muster.controller.decide.copies.LastComplete;
 import io.muster.controller.decide.copies.RestartElection;
-import static io.muster.metadata.image.PartitionState.NONE;
-
-import io.muster.controller.placement.rules.Blocker;
 import io.muster.controller.placement.election.Election;
+import io.muster.controller.placement.rules.Blocker;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionEdit;
 import io.muster.metadata.image.PartitionState;
 
 /**
  * The changes of a decision that give up a copy of a partition: its disk is gone, its {@code prepare} fails, or an operator has chosen
- * another copy. Only these may bypass {@code LastCopy}. Not thread-safe; lives for one decision.
+ * another copy. Only these may bypass {@link io.muster.controller.decide.copies.LastCopy}. Not thread-safe; lives for one decision.
  */
 final class LostCopies {
     private final PartitionTransitions transitions;

@@ -2,10 +2,10 @@ package io.muster.controller.decide.handover;
 
 import static io.muster.metadata.image.PartitionState.NONE;
 
+import io.muster.controller.placement.MoveBudget;
 import io.muster.controller.placement.rules.Blocker;
 import io.muster.controller.placement.rules.BrokerIndex;
 import io.muster.controller.placement.rules.FinalReplicas;
-import io.muster.controller.placement.MoveBudget;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionEdit;
 import io.muster.metadata.image.PartitionState;

@@ -1,21 +1,21 @@
 package io.muster.controller.decide.handover;
 
-import io.muster.controller.decide.copies.EligibleReplicas;
-import io.muster.controller.decide.copies.LastCopy;
-import io.muster.controller.decide.copies.NewestCopy;
-import io.muster.controller.decide.copies.ReportedCopy;
-import io.muster.controller.decide.copies.RestartElection;
 import static io.muster.metadata.image.PartitionState.NONE;
 
 import io.muster.controller.decide.Attribution;
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
+import io.muster.controller.decide.Evidence;
 import io.muster.controller.decide.FencingHold;
 import io.muster.controller.decide.Sentences;
+import io.muster.controller.decide.copies.EligibleReplicas;
+import io.muster.controller.decide.copies.LastCopy;
+import io.muster.controller.decide.copies.NewestCopy;
+import io.muster.controller.decide.copies.ReportedCopy;
+import io.muster.controller.decide.copies.RestartElection;
 import io.muster.controller.decide.need.Needs;
-import io.muster.controller.placement.rules.BrokerIndex;
 import io.muster.controller.placement.election.Elections;
-import io.muster.controller.decide.Evidence;
+import io.muster.controller.placement.rules.BrokerIndex;
 import io.muster.controller.placement.rules.Neighbours;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.PassedOverRecord;

@@ -2,10 +2,10 @@ package io.muster.controller.decide.handover;
 
 import static io.muster.metadata.image.PartitionState.NONE;
 
-import io.muster.controller.placement.rules.BrokerIndex;
 import io.muster.controller.decide.Evidence;
-import io.muster.controller.placement.rules.Neighbours;
 import io.muster.controller.decide.Owners;
+import io.muster.controller.placement.rules.BrokerIndex;
+import io.muster.controller.placement.rules.Neighbours;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;

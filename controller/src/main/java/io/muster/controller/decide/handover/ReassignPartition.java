@@ -1,12 +1,12 @@
 package io.muster.controller.decide.handover;
 
-import io.muster.controller.decide.copies.NewestCopy;
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.KnownBrokers;
 import io.muster.controller.decide.KnownResources;
 import io.muster.controller.decide.Refusal;
 import io.muster.controller.decide.Sentences;
+import io.muster.controller.decide.copies.NewestCopy;
 import io.muster.controller.decide.request.AdminCommand;
 import io.muster.controller.decide.request.OperatorDecision;
 import io.muster.controller.placement.rules.Blocker;

@@ -1,10 +1,10 @@
 package io.muster.controller.decide.handover;
 
-import io.muster.controller.decide.copies.LastCopy;
-import io.muster.controller.decide.copies.NewestCopy;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.Refusal;
 import io.muster.controller.decide.Sentences;
+import io.muster.controller.decide.copies.LastCopy;
+import io.muster.controller.decide.copies.NewestCopy;
 import io.muster.controller.placement.rules.Blocker;
 import io.muster.log.v1.Record;
 import io.muster.metadata.image.Generation;

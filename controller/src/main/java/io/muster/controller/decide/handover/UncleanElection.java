@@ -1,6 +1,5 @@
 package io.muster.controller.decide.handover;
 
-import io.muster.controller.decide.copies.Candidates;
 import static io.muster.metadata.image.PartitionState.NONE;
 
 import io.muster.controller.decide.Decision;
@@ -8,6 +7,7 @@ import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.KnownBrokers;
 import io.muster.controller.decide.KnownResources;
 import io.muster.controller.decide.Sentences;
+import io.muster.controller.decide.copies.Candidates;
 import io.muster.controller.decide.request.OperatorDecision;
 import io.muster.controller.placement.rules.Blocker;
 import io.muster.controller.placement.rules.BrokerIndex;

@@ -3,6 +3,7 @@ package io.muster.controller.decide.need;
 import static io.muster.metadata.image.PartitionState.NONE;
 
 import io.muster.controller.decide.DecisionContext;
+import io.muster.controller.decide.Owners;
 import io.muster.controller.decide.need.Need.Purpose;
 import io.muster.controller.decide.need.Need.Wait;
 import io.muster.controller.placement.rules.Answer;
@@ -11,7 +12,6 @@ import io.muster.controller.placement.rules.BrokerIndex;
 import io.muster.controller.placement.rules.Candidacies;
 import io.muster.controller.placement.rules.Colocation;
 import io.muster.controller.placement.rules.Neighbours;
-import io.muster.controller.decide.Owners;
 import io.muster.controller.placement.rules.RecentFailures;
 import io.muster.controller.placement.rules.ReplacementDelay;
 import io.muster.metadata.image.Generation;

@@ -1,7 +1,7 @@
 package io.muster.controller.decide.operation;
 
-import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.Evidence;
+import io.muster.controller.decide.Sentences;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;

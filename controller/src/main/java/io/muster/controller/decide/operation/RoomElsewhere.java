@@ -1,9 +1,9 @@
 package io.muster.controller.decide.operation;
 
 import io.muster.controller.decide.Sentences;
+import io.muster.controller.placement.election.Dormancy;
 import io.muster.controller.placement.rules.BrokerIndex;
 import io.muster.controller.placement.rules.Candidacies;
-import io.muster.controller.placement.election.Dormancy;
 import io.muster.controller.placement.rules.Question;
 import io.muster.log.v1.OperationRecord;
 import io.muster.metadata.image.MetadataImage;

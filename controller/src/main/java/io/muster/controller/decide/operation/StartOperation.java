@@ -2,6 +2,7 @@ package io.muster.controller.decide.operation;
 
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
+import io.muster.controller.decide.Evidence;
 import io.muster.controller.decide.KnownBrokers;
 import io.muster.controller.decide.OperationNames;
 import io.muster.controller.decide.Refusal;
@@ -11,7 +12,6 @@ import io.muster.controller.decide.request.AdminCommand;
 import io.muster.controller.decide.request.OperatorDecision;
 import io.muster.controller.placement.rules.BrokerIndex;
 import io.muster.controller.placement.rules.BrokerUse;
-import io.muster.controller.decide.Evidence;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.OperationRecord;

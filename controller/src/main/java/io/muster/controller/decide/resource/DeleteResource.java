@@ -2,10 +2,10 @@ package io.muster.controller.decide.resource;
 
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
+import io.muster.controller.decide.Evidence;
 import io.muster.controller.decide.KnownResources;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.request.AdminCommand;
-import io.muster.controller.decide.Evidence;
 import io.muster.controller.placement.rules.Handlers;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;

@@ -1,11 +1,11 @@
 package io.muster.controller.decide.resource;
 
 import io.muster.controller.decide.Sentences;
+import io.muster.controller.placement.NewPlacement;
+import io.muster.controller.placement.count.ReplicaTable;
 import io.muster.controller.placement.rules.BrokerIndex;
 import io.muster.controller.placement.rules.Colocation;
-import io.muster.controller.placement.NewPlacement;
 import io.muster.controller.placement.rules.Question;
-import io.muster.controller.placement.count.ReplicaTable;
 import io.muster.log.v1.ResourceSizeRecord;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;

@@ -97,7 +97,8 @@ public final class PartitionGroup {
      *
      * @param isPooled is offered each resource that none is co-located with; true leaves it out
      */
-    public static List<PartitionGroup> of(MetadataImage image, Iterable<Resource> resources, Predicate<Resource> isPooled) {
+    public static List<PartitionGroup> of(
+            MetadataImage image, Iterable<Resource> resources, Predicate<Resource> isPooled) {
         Map<Long, List<Resource>> followers = Colocation.followers(image);
         List<PartitionGroup> groups = new ArrayList<>();
         for (Resource resource : resources) {

@@ -1,13 +1,13 @@
 package io.muster.controller.placement.election;
 
+import static io.muster.metadata.image.PartitionState.NONE;
+
 import io.muster.controller.placement.rules.BrokerIndex;
 import io.muster.controller.placement.rules.FinalReplicas;
 import io.muster.controller.placement.rules.Neighbours;
 import io.muster.controller.placement.rules.Question;
 import io.muster.controller.placement.rules.RecentFailures;
 import io.muster.controller.placement.rules.VersionPreference;
-import static io.muster.metadata.image.PartitionState.NONE;
-
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.CodeTags;

@@ -1,7 +1,7 @@
 package io.muster.controller.placement.load;
 
-import io.muster.controller.placement.rules.BrokerIndex;
 import io.muster.controller.placement.count.PartitionGroup;
+import io.muster.controller.placement.rules.BrokerIndex;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.resource.Resource;
 import io.muster.metadata.image.resource.ResourceIndex;

@@ -1,10 +1,10 @@
 package io.muster.controller.placement.load;
 
+import io.muster.controller.placement.count.ReplicaMoves;
+import io.muster.controller.placement.count.ReplicaTable;
 import io.muster.controller.placement.rules.BrokerIndex;
 import io.muster.controller.placement.rules.Colocation;
 import io.muster.controller.placement.rules.FinalReplicas;
-import io.muster.controller.placement.count.ReplicaMoves;
-import io.muster.controller.placement.count.ReplicaTable;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.resource.LoadSteps;
@@ -27,7 +27,8 @@ public final class ClusterLoads implements ReplicaMoves.Loads {
     private final LoadTotals held;
 
     /** Reads every partition. Null if all loads are normal. */
-    public static @Nullable ClusterLoads of(MetadataImage image, IntFunction<PartitionState> current, BrokerIndex brokers) {
+    public static @Nullable ClusterLoads of(
+            MetadataImage image, IntFunction<PartitionState> current, BrokerIndex brokers) {
         return image.sets().loads().isEmpty() ? null : new ClusterLoads(image, current, brokers);
     }
 

@@ -1,11 +1,11 @@
 package io.muster.controller.placement.load;
 
-import io.muster.controller.placement.rules.BrokerIndex;
 import io.muster.controller.placement.count.ReplicaMoves;
 import io.muster.controller.placement.count.ReplicaTable;
 import io.muster.controller.placement.load.LoadSearch.Aim;
 import io.muster.controller.placement.load.LoadSearch.Change;
 import io.muster.controller.placement.load.LoadSearch.Choice;
+import io.muster.controller.placement.rules.BrokerIndex;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.ObjIntConsumer;

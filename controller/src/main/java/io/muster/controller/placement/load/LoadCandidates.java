@@ -1,9 +1,9 @@
 package io.muster.controller.placement.load;
 
-import io.muster.controller.placement.rules.BrokerIndex;
 import io.muster.controller.placement.count.FairShares;
 import io.muster.controller.placement.count.ReplicaMoves;
 import io.muster.controller.placement.count.ReplicaTable;
+import io.muster.controller.placement.rules.BrokerIndex;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;

@@ -53,7 +53,8 @@ public final class Handlers {
 
     /** True if the broker {@linkplain #lacksOnlyList lacks only the list}, and has a replica of the resource. */
     public static boolean holdsWithoutList(MetadataImage image, Broker broker, Resource resource) {
-        return lacksOnlyList(broker, resource) && image.resourcesOn(broker.id()).stream().anyMatch(held -> held.id() == resource.id());
+        return lacksOnlyList(broker, resource)
+                && image.resourcesOn(broker.id()).stream().anyMatch(held -> held.id() == resource.id());
     }
 
     private static boolean lacksList(Broker broker, Resource resource) {

@@ -75,7 +75,8 @@ public final class Separation {
     }
 
     /** The brokers that hold the partition which a new one is kept apart from; empty if there is no such partition. */
-    public static Optional<int[]> avoidedByNew(MetadataImage image, Resource resource, int partition, BrokerIndex brokers) {
+    public static Optional<int[]> avoidedByNew(
+            MetadataImage image, Resource resource, int partition, BrokerIndex brokers) {
         return other(image, resource)
                 .flatMap(other -> image.partition(other.id(), partition))
                 .map(other -> finalBrokers(other, brokers).toArray());

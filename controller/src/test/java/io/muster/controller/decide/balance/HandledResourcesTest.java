@@ -3,7 +3,9 @@ package io.muster.controller.decide.balance;
 import static io.muster.metadata.image.PartitionState.NONE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.controller.decide.CopyReports;
 import io.muster.controller.decide.Decider;
+import io.muster.controller.decide.Evidence;
 import io.muster.controller.decide.Voters;
 import io.muster.controller.decide.handover.LeaseOver;
 import io.muster.controller.decide.operation.StartOperation;
@@ -14,8 +16,6 @@ import io.muster.controller.decide.resource.DeleteResource;
 import io.muster.controller.explain.DataProblems;
 import io.muster.controller.explain.PartitionExplanation;
 import io.muster.controller.forecast.InstantBrokers;
-import io.muster.controller.decide.CopyReports;
-import io.muster.controller.decide.Evidence;
 import io.muster.controller.placement.rules.RecentFailures;
 import io.muster.controller.placement.rules.ReplicaId;
 import io.muster.log.v1.FailurePolicy;

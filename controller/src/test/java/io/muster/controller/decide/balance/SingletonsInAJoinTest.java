@@ -2,11 +2,11 @@ package io.muster.controller.decide.balance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.muster.controller.decide.Decider;
-import io.muster.controller.decide.resource.CreateResource;
 import io.muster.controller.decide.CopyReports;
+import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.Evidence;
 import io.muster.controller.decide.Owners;
+import io.muster.controller.decide.resource.CreateResource;
 import io.muster.controller.placement.rules.RecentFailures;
 import io.muster.controller.placement.rules.ReplicaId;
 import io.muster.metadata.image.PartitionState;

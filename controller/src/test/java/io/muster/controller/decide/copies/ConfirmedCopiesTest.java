@@ -1,16 +1,16 @@
 package io.muster.controller.decide.copies;
 
-import io.muster.controller.decide.handover.ChangeReadySets;
-import io.muster.controller.decide.handover.GrantLeaderless;
-import io.muster.controller.decide.handover.PartitionTransitions;
 import static io.muster.metadata.image.PartitionState.NONE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.controller.decide.CopyReports;
 import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.Voters;
+import io.muster.controller.decide.handover.ChangeReadySets;
+import io.muster.controller.decide.handover.GrantLeaderless;
+import io.muster.controller.decide.handover.PartitionTransitions;
 import io.muster.controller.decide.operation.StopCheck;
-import io.muster.controller.decide.CopyReports;
 import io.muster.rpc.v1.AdmittedReplica;
 import io.muster.rpc.v1.AlterResourceRequest;
 import io.muster.rpc.v1.CopyReport;

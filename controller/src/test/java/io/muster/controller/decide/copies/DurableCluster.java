@@ -1,14 +1,14 @@
 package io.muster.controller.decide.copies;
 
+import io.muster.controller.decide.Decider;
+import io.muster.controller.decide.PieceLimits;
+import io.muster.controller.decide.cluster.BeginGeneration;
 import io.muster.controller.decide.handover.CorrectReplicas;
 import io.muster.controller.decide.handover.ElectLeader;
 import io.muster.controller.decide.handover.ReassignPartition;
 import io.muster.controller.decide.handover.ReportLostReplicas;
 import io.muster.controller.decide.handover.ReportReady;
 import io.muster.controller.decide.handover.ReportWritten;
-import io.muster.controller.decide.Decider;
-import io.muster.controller.decide.PieceLimits;
-import io.muster.controller.decide.cluster.BeginGeneration;
 import io.muster.controller.decide.membership.RegisterBroker;
 import io.muster.controller.decide.membership.UnfenceBroker;
 import io.muster.controller.decide.operation.StartOperation;

@@ -1,9 +1,9 @@
 package io.muster.controller.decide.copies;
 
-import io.muster.controller.decide.handover.GrantLeaderless;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.muster.controller.decide.handover.GrantLeaderless;
 import io.muster.controller.decide.resource.AlterResource;
 import io.muster.controller.decide.resource.CreateResource;
 import io.muster.controller.decide.resource.GrowResource;

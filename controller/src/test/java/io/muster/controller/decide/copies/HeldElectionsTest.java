@@ -1,12 +1,12 @@
 package io.muster.controller.decide.copies;
 
-import io.muster.controller.decide.handover.ElectByPosition;
-import io.muster.controller.decide.handover.GrantLeaderless;
-import io.muster.controller.decide.handover.MoveLeader;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.controller.decide.Command;
 import io.muster.controller.decide.FencingHold;
+import io.muster.controller.decide.handover.ElectByPosition;
+import io.muster.controller.decide.handover.GrantLeaderless;
+import io.muster.controller.decide.handover.MoveLeader;
 import io.muster.log.v1.FailurePolicy;
 import io.muster.metadata.image.PartitionState;
 import io.muster.rpc.v1.MovePartitionRequest;

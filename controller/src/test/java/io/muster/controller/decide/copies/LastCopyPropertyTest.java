@@ -1,7 +1,5 @@
 package io.muster.controller.decide.copies;
 
-import io.muster.controller.decide.handover.LeaseOver;
-import io.muster.controller.decide.handover.ReportReleased;
 import static io.muster.controller.decide.copies.DurableCluster.unclean;
 import static io.muster.metadata.image.PartitionState.NONE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -9,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.balance.Balance;
+import io.muster.controller.decide.handover.LeaseOver;
+import io.muster.controller.decide.handover.ReportReleased;
 import io.muster.controller.decide.membership.SetFence;
 import io.muster.controller.decide.membership.StopBroker;
 import io.muster.controller.decide.operation.AdvanceOperations;

@@ -1,8 +1,5 @@
 package io.muster.controller.decide.copies;
 
-import io.muster.controller.decide.handover.ElectLeader;
-import io.muster.controller.decide.handover.LeaseOver;
-import io.muster.controller.decide.handover.ReportReady;
 import static io.muster.controller.decide.Refusals.assertRefused;
 import static io.muster.controller.decide.copies.DurableCluster.unclean;
 import static io.muster.metadata.image.PartitionState.NONE;
@@ -11,9 +8,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.muster.controller.decide.Command;
 import io.muster.controller.decide.Decider;
+import io.muster.controller.decide.Evidence;
 import io.muster.controller.decide.FencingHold;
 import io.muster.controller.decide.PieceLimits;
 import io.muster.controller.decide.balance.Balance;
+import io.muster.controller.decide.handover.ElectLeader;
+import io.muster.controller.decide.handover.LeaseOver;
+import io.muster.controller.decide.handover.ReportReady;
 import io.muster.controller.decide.membership.FenceBroker;
 import io.muster.controller.decide.operation.AdvanceOperations;
 import io.muster.controller.decide.operation.OperationProgress;
@@ -21,9 +22,8 @@ import io.muster.controller.decide.operation.SetCordon;
 import io.muster.controller.decide.resource.AlterResource;
 import io.muster.controller.decide.resource.GrowResource;
 import io.muster.controller.explain.BlockedPartitions;
-import io.muster.controller.placement.rules.Blocker;
-import io.muster.controller.decide.Evidence;
 import io.muster.controller.placement.MoveBudget;
+import io.muster.controller.placement.rules.Blocker;
 import io.muster.controller.placement.rules.RecentFailures;
 import io.muster.controller.placement.rules.ReplicaId;
 import io.muster.error.ErrorCode;

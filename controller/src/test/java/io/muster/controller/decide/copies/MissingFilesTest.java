@@ -1,10 +1,5 @@
 package io.muster.controller.decide.copies;
 
-import io.muster.log.v1.Record;
-import io.muster.metadata.image.PartitionChanges;
-import io.muster.controller.decide.handover.GrantLeaderless;
-import io.muster.controller.decide.handover.PartitionTransitions;
-import io.muster.controller.decide.handover.ReportReleased;
 import static io.muster.metadata.image.PartitionState.NONE;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,10 +10,15 @@ import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.PieceLimits;
 import io.muster.controller.decide.UncleanElections;
 import io.muster.controller.decide.cluster.Bootstrap;
+import io.muster.controller.decide.handover.GrantLeaderless;
+import io.muster.controller.decide.handover.PartitionTransitions;
+import io.muster.controller.decide.handover.ReportReleased;
 import io.muster.controller.explain.DataProblems;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.FailurePolicy;
+import io.muster.log.v1.Record;
 import io.muster.metadata.image.DataIds;
+import io.muster.metadata.image.PartitionChanges;
 import io.muster.metadata.image.PartitionState;
 import io.muster.rpc.v1.CopyReport;
 import io.muster.rpc.v1.CopyReport.Presence;
@@ -135,7 +135,8 @@ class MissingFilesTest {
         Command<Boolean> command = (image, context) -> {
             PartitionChanges changes = new PartitionChanges(image);
             changes.put(state);
-            Record record = Record.newBuilder().setPartitionChanges(changes.toRecord()).build();
+            Record record =
+                    Record.newBuilder().setPartitionChanges(changes.toRecord()).build();
             return Decision.of(CauseKind.READY_CHANGE, Decision.CONTROLLER, "Stored", List.of(record));
         };
         cluster.decider.run(command);

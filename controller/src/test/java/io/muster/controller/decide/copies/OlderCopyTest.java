@@ -1,10 +1,10 @@
 package io.muster.controller.decide.copies;
 
-import io.muster.controller.decide.handover.GrantLeaderless;
 import static io.muster.metadata.image.PartitionState.NONE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.controller.decide.Decider;
+import io.muster.controller.decide.handover.GrantLeaderless;
 import io.muster.controller.decide.membership.RegisterBroker;
 import io.muster.controller.decide.membership.UnfenceBroker;
 import io.muster.controller.decide.suspicion.Parking;

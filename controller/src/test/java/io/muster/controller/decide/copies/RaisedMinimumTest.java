@@ -1,12 +1,12 @@
 package io.muster.controller.decide.copies;
 
-import io.muster.controller.decide.handover.ChangeReadySets;
-import io.muster.controller.decide.handover.GrantLeaderless;
-import io.muster.controller.decide.handover.MoveLeader;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.config.Settings;
 import io.muster.controller.decide.Voters;
+import io.muster.controller.decide.handover.ChangeReadySets;
+import io.muster.controller.decide.handover.GrantLeaderless;
+import io.muster.controller.decide.handover.MoveLeader;
 import io.muster.controller.forecast.Forecast;
 import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.OperationKind;

@@ -1,12 +1,12 @@
 package io.muster.controller.decide.copies;
 
-import io.muster.controller.decide.handover.ChangeReadySets;
-import io.muster.controller.decide.handover.ElectByPosition;
-import io.muster.controller.decide.handover.ElectLeader;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.muster.controller.decide.Decider;
+import io.muster.controller.decide.handover.ChangeReadySets;
+import io.muster.controller.decide.handover.ElectByPosition;
+import io.muster.controller.decide.handover.ElectLeader;
 import io.muster.controller.decide.resource.CreateResource;
 import io.muster.controller.decide.suspicion.Parking;
 import io.muster.controller.decide.suspicion.ReportLeads;

@@ -1,13 +1,13 @@
 package io.muster.controller.decide.copies;
 
-import io.muster.controller.decide.handover.ElectLeader;
-import io.muster.controller.decide.handover.GrantLeaderless;
 import static io.muster.metadata.image.PartitionState.NONE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.PieceLimits;
+import io.muster.controller.decide.handover.ElectLeader;
+import io.muster.controller.decide.handover.GrantLeaderless;
 import io.muster.controller.decide.request.AdminChange;
 import io.muster.controller.decide.resource.AlterResource;
 import io.muster.error.ErrorCode;

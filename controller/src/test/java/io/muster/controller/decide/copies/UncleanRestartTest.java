@@ -1,10 +1,10 @@
 package io.muster.controller.decide.copies;
 
-import io.muster.controller.decide.handover.GrantLeaderless;
 import static io.muster.metadata.image.PartitionState.NONE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.controller.decide.Decider;
+import io.muster.controller.decide.handover.GrantLeaderless;
 import io.muster.metadata.image.DataIds;
 import io.muster.rpc.v1.CopyReport;
 import io.muster.rpc.v1.CopyReport.Presence;

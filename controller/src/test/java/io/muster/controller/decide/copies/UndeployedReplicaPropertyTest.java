@@ -1,17 +1,17 @@
 package io.muster.controller.decide.copies;
 
-import io.muster.controller.decide.handover.ChangeReadySets;
-import io.muster.controller.decide.handover.GrantLeaderless;
-import io.muster.controller.decide.handover.ReportReleased;
-import io.muster.controller.decide.handover.ReportWritten;
 import static io.muster.metadata.image.PartitionState.NONE;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.muster.controller.decide.Decider;
-import io.muster.controller.decide.cluster.Bootstrap;
 import io.muster.controller.decide.CopyReports;
+import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.Evidence;
+import io.muster.controller.decide.cluster.Bootstrap;
+import io.muster.controller.decide.handover.ChangeReadySets;
+import io.muster.controller.decide.handover.GrantLeaderless;
+import io.muster.controller.decide.handover.ReportReleased;
+import io.muster.controller.decide.handover.ReportWritten;
 import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.Record;
 import io.muster.metadata.image.Applied;

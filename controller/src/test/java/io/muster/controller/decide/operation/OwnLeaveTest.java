@@ -3,10 +3,10 @@ package io.muster.controller.decide.operation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.muster.controller.decide.Decider;
-import io.muster.controller.decide.resource.CreateResource;
 import io.muster.controller.decide.CopyReports;
+import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.Evidence;
+import io.muster.controller.decide.resource.CreateResource;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.StateKind;

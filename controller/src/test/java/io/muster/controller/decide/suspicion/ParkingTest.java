@@ -3,7 +3,9 @@ package io.muster.controller.decide.suspicion;
 import static io.muster.metadata.image.PartitionState.NONE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.controller.decide.CopyReports;
 import io.muster.controller.decide.Decider;
+import io.muster.controller.decide.Evidence;
 import io.muster.controller.decide.Refusals;
 import io.muster.controller.decide.handover.MoveLeader;
 import io.muster.controller.decide.membership.RegisterBroker;
@@ -11,8 +13,6 @@ import io.muster.controller.decide.membership.UnfenceBroker;
 import io.muster.controller.decide.operation.SetCordon;
 import io.muster.controller.decide.request.AdminChange;
 import io.muster.controller.decide.resource.CreateResource;
-import io.muster.controller.decide.CopyReports;
-import io.muster.controller.decide.Evidence;
 import io.muster.controller.placement.rules.RecentFailures;
 import io.muster.controller.placement.rules.RecentFailures.LeadFailures;
 import io.muster.error.ErrorCode;

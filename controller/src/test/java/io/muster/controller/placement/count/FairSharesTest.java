@@ -1,12 +1,12 @@
 package io.muster.controller.placement.count;
 
-import io.muster.controller.placement.rules.BrokerIndex;
-import io.muster.controller.placement.load.CapacityLeft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.DecisionContext;
+import io.muster.controller.placement.load.CapacityLeft;
+import io.muster.controller.placement.rules.BrokerIndex;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 

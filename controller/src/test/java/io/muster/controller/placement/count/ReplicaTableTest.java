@@ -1,10 +1,10 @@
 package io.muster.controller.placement.count;
 
-import io.muster.controller.placement.rules.BrokerIndex;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.DecisionContext;
+import io.muster.controller.placement.rules.BrokerIndex;
 import io.muster.metadata.image.MetadataImage;
 import org.junit.jupiter.api.Test;
 

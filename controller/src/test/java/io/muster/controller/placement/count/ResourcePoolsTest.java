@@ -1,11 +1,11 @@
 package io.muster.controller.placement.count;
 
-import io.muster.controller.placement.rules.BrokerIndex;
-import io.muster.controller.placement.ReplicaPlacement;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.DecisionContext;
+import io.muster.controller.placement.ReplicaPlacement;
+import io.muster.controller.placement.rules.BrokerIndex;
 import io.muster.log.v1.CauseKind;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;

@@ -1,6 +1,5 @@
 package io.muster.controller.placement.rules;
 
-import io.muster.controller.placement.ReplicaPlacement;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,6 +16,7 @@ import io.muster.controller.decide.operation.StopCheck;
 import io.muster.controller.decide.resource.CreateResource;
 import io.muster.controller.explain.PartitionExplanation;
 import io.muster.controller.forecast.Forecast;
+import io.muster.controller.placement.ReplicaPlacement;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.OperationKind;
 import io.muster.metadata.image.PartitionState;

@@ -1,6 +1,5 @@
 package io.muster.client.status;
 
-import java.util.function.BiFunction;
 import static io.muster.client.status.Findings.finding;
 import static io.muster.rpc.v1.Finding.Severity.CRITICAL;
 import static io.muster.rpc.v1.Finding.Severity.HEALTHY;
@@ -21,6 +20,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import java.util.function.ToLongFunction;
@@ -192,8 +192,12 @@ final class ObservedFindings {
         List<BrokerInfo> brokers = cluster.getBrokersList().stream()
                 .filter(broker -> BrokerHealth.servedOnlyElsewhere(broker).isPresent())
                 .toList();
-        return failingCallbacks(WARNING, brokers, (first, all) ->
-                BrokerHealth.describe("Broker " + first.getId(), BrokerHealth.servedOnlyElsewhere(first).orElseThrow())
+        return failingCallbacks(
+                WARNING,
+                brokers,
+                (first, all) -> BrokerHealth.describe(
+                                "Broker " + first.getId(),
+                                BrokerHealth.servedOnlyElsewhere(first).orElseThrow())
                         + ". Check the version and configuration of " + all + " before you restart any other.");
     }
 
@@ -206,17 +210,27 @@ final class ObservedFindings {
                 .filter(broker ->
                         RolloutGates.of(broker).filter(RolloutGates::hasFailed).isPresent())
                 .toList();
-        return failingCallbacks(HEALTHY, brokers, (first, all) ->
-                (brokers.size() == 1 ? "" : "Failures have closed the rollout gates of " + all + ". ")
-                        + RolloutGates.describe("Broker " + first.getId(), RolloutGates.of(first).orElseThrow()) + ".");
+        return failingCallbacks(
+                HEALTHY,
+                brokers,
+                (first, all) -> (brokers.size() == 1 ? "" : "Failures have closed the rollout gates of " + all + ". ")
+                        + RolloutGates.describe(
+                                "Broker " + first.getId(),
+                                RolloutGates.of(first).orElseThrow()) + ".");
     }
 
     /** @param sentence gets the first of the brokers, and the names of all */
-    private static Optional<Finding> failingCallbacks(Finding.Severity level, List<BrokerInfo> brokers, BiFunction<BrokerInfo, String, String> sentence) {
-        String all = Findings.named("broker", brokers.stream().map(BrokerInfo::getId).toList());
+    private static Optional<Finding> failingCallbacks(
+            Finding.Severity level, List<BrokerInfo> brokers, BiFunction<BrokerInfo, String, String> sentence) {
+        String all =
+                Findings.named("broker", brokers.stream().map(BrokerInfo::getId).toList());
         return brokers.stream()
                 .findFirst()
-                .map(first -> finding(level, sentence.apply(first, all), "muster brokers describe " + first.getId(), "MusterCallbacksFail"));
+                .map(first -> finding(
+                        level,
+                        sentence.apply(first, all),
+                        "muster brokers describe " + first.getId(),
+                        "MusterCallbacksFail"));
     }
 
     private static Optional<Finding> failingJobs(ClusterStatus cluster) {

@@ -96,7 +96,9 @@ public record Broker(
 
     /** The map that decides one of its {@link #tags}. Placement asks often, so this copies nothing. */
     private Map<String, String> sourceOf(String tag) {
-        return orders.traits().hasTags() && !CodeTags.is(tag) ? orders.traits().getTags().getTagsMap() : configuredTags;
+        return orders.traits().hasTags() && !CodeTags.is(tag)
+                ? orders.traits().getTags().getTagsMap()
+                : configuredTags;
     }
 
     /** True if it has entered the election of this resource. */

@@ -1,10 +1,10 @@
 package io.muster.testkit.sim.node;
 
 import io.muster.config.Settings;
+import io.muster.controller.decide.Evidence;
 import io.muster.controller.liveness.Dialled;
 import io.muster.controller.liveness.SessionEnd;
 import io.muster.controller.loop.DecisionMaker;
-import io.muster.controller.decide.Evidence;
 import io.muster.rpc.v1.ClusterStatus;
 import io.muster.rpc.v1.ConnectionPath;
 import io.muster.rpc.v1.LeasePromise;

@@ -3,8 +3,8 @@ package io.muster.testkit.sim.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.muster.controller.loop.DecisionMaker;
 import io.muster.controller.decide.Evidence;
+import io.muster.controller.loop.DecisionMaker;
 import io.muster.log.v1.OwnershipMode;
 import io.muster.log.v1.StateKind;
 import io.muster.testkit.invariant.HandledWork;
