@@ -1,12 +1,12 @@
 package io.muster.controller.duties;
 
+import io.muster.controller.decide.CopyReports;
 import io.muster.controller.decide.DecisionContext;
+import io.muster.controller.decide.Evidence;
 import io.muster.controller.observed.Observation;
 import io.muster.controller.observed.ObservedStatus;
-import io.muster.controller.placement.BrokerIndex;
-import io.muster.controller.placement.CopyReports;
-import io.muster.controller.placement.Evidence;
-import io.muster.controller.placement.ReplacementDelay;
+import io.muster.controller.placement.rules.BrokerIndex;
+import io.muster.controller.placement.rules.ReplacementDelay;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
 import java.util.function.Supplier;

@@ -1,8 +1,8 @@
 package io.muster.controller.explain;
 
 import io.muster.controller.decide.Sentences;
-import io.muster.controller.placement.Blocker;
-import io.muster.controller.placement.Handlers;
+import io.muster.controller.placement.rules.Blocker;
+import io.muster.controller.placement.rules.Handlers;
 import io.muster.log.v1.ResourceCopies;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
@@ -80,8 +80,7 @@ public final class DataProblems {
             if (!lacking.isEmpty()
                     && (running.stream().noneMatch(broker -> handlers.handles(broker, resource))
                             || lacking.stream()
-                                    .anyMatch(broker -> image.resourcesOn(broker.id()).stream()
-                                                    .anyMatch(held -> held.id() == resource.id())
+                                    .anyMatch(broker -> Handlers.holdsWithoutList(image, broker, resource)
                                             && leadsWithoutSuccessor(image, handlers, broker, resource)))) {
                 return Optional.of("The durable resource " + resource.name()
                         + " needs brokers that list their stored partitions, and the application on "

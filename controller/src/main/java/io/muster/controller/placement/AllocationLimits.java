@@ -2,6 +2,7 @@ package io.muster.controller.placement;
 
 import io.muster.config.ControllerKeys;
 import io.muster.config.Settings;
+import io.muster.controller.placement.rules.ReplacementDelay;
 
 /**
  * The settings that limit moves.

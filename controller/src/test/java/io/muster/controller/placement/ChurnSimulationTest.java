@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.DecisionContext;
+import io.muster.controller.placement.count.FairShares;
+import io.muster.controller.placement.count.PartitionGroup;
+import io.muster.controller.placement.count.ReplicaTable;
+import io.muster.controller.placement.load.CapacityLeft;
+import io.muster.controller.placement.rules.BrokerIndex;
 import io.muster.log.v1.CauseKind;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
@@ -119,7 +124,7 @@ class ChurnSimulationTest {
         }
         FairShares fairShares = new FairShares(
                 brokers,
-                new CapacityLeft(brokers, 0).share(counted),
+                new CapacityLeft(brokers, 0).share(counted, 0, 0),
                 counted,
                 resource.partitions(),
                 resource.replicationFactor());

@@ -17,7 +17,7 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.grpc.ManagedChannelBuilder;
-import io.muster.controller.placement.BrokerIndex;
+import io.muster.controller.placement.rules.BrokerIndex;
 import io.muster.metadata.image.PartitionEdit;
 import java.time.Clock;
 import java.time.Instant;
@@ -226,6 +226,31 @@ class ArchitectureTest {
             .whereLayer("report")
             .mayOnlyAccessLayers("base", "lease", "readyset", "port", "session", "replica", "call", "handover", "rollout")
             .ensureAllClassesAreContainedInArchitectureIgnoring(resideOutsideOfPackage("io.muster.agent.core.."));
+
+    /** The plans combine the other parts, and an election needs neither balancer. */
+    @ArchTest
+    static final ArchRule PLACEMENT_POINTS_DOWN = layeredArchitecture()
+            .consideringOnlyDependenciesInLayers()
+            .layer("rules")
+            .definedBy("io.muster.controller.placement.rules")
+            .layer("election")
+            .definedBy("io.muster.controller.placement.election")
+            .layer("count")
+            .definedBy("io.muster.controller.placement.count")
+            .layer("load")
+            .definedBy("io.muster.controller.placement.load")
+            .layer("plans")
+            .definedBy("io.muster.controller.placement")
+            .whereLayer("rules")
+            .mayNotAccessAnyLayer()
+            .whereLayer("election")
+            .mayOnlyAccessLayers("rules")
+            .whereLayer("count")
+            .mayOnlyAccessLayers("rules")
+            .whereLayer("load")
+            .mayOnlyAccessLayers("rules", "count")
+            .ensureAllClassesAreContainedInArchitectureIgnoring(
+                    resideOutsideOfPackage("io.muster.controller.placement.."));
 
     @ArchTest
     static final ArchRule A_BROKER_LOADS_NO_LOG_OF_ITS_OWN = noClasses()

@@ -1,8 +1,8 @@
 package io.muster.controller.decide.handover;
 
-import io.muster.controller.placement.Blocker;
-import io.muster.controller.placement.Election;
-import io.muster.controller.placement.Elections;
+import io.muster.controller.placement.election.Election;
+import io.muster.controller.placement.election.Elections;
+import io.muster.controller.placement.rules.Blocker;
 import io.muster.log.v1.OwnershipMode;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionEdit;
@@ -169,7 +169,7 @@ public final class Departure {
         return state.releasing() == broker && !transitions.handOvers().isWaiting(state);
     }
 
-    /** Takes from a broker what it has of a partition. It leaves the ready set, unless it has the {@link LastCopy}. */
+    /** Takes from a broker what it has of a partition. It leaves the ready set, unless it has the {@code LastCopy}. */
     private void take(PartitionState state, int id, FormerOwner owner) {
         PartitionState s = state.hasReplica(id) ? transitions.lostCopies().after(owner, state, id) : state;
         if (s.isAdding(id) && !state.isAdding(id)) {

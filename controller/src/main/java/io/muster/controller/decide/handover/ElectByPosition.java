@@ -4,7 +4,8 @@ import io.muster.controller.decide.Command;
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.Sentences;
-import io.muster.controller.placement.Blocker;
+import io.muster.controller.decide.copies.Candidates;
+import io.muster.controller.placement.rules.Blocker;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.OperationState;
 import io.muster.metadata.image.MetadataImage;
@@ -59,7 +60,7 @@ public record ElectByPosition(List<ReplicaPosition> positions) implements Comman
         for (int slot : candidates.slots()) {
             PartitionState state = transitions.now(slot);
             int next = !transitions.isFull() && isWanted(image, state)
-                    ? candidates.best(transitions, state)
+                    ? transitions.lostCopies().bestRemaining(state, candidates)
                     : PartitionState.NONE;
             if (state.hasReplica(next)) {
                 transitions.lostCopies().electUnclean(state, next);

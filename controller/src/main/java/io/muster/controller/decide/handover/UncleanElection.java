@@ -7,10 +7,11 @@ import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.KnownBrokers;
 import io.muster.controller.decide.KnownResources;
 import io.muster.controller.decide.Sentences;
+import io.muster.controller.decide.copies.Candidates;
 import io.muster.controller.decide.request.OperatorDecision;
-import io.muster.controller.placement.Blocker;
-import io.muster.controller.placement.BrokerIndex;
-import io.muster.controller.placement.Question;
+import io.muster.controller.placement.rules.Blocker;
+import io.muster.controller.placement.rules.BrokerIndex;
+import io.muster.controller.placement.rules.Question;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.metadata.image.MetadataImage;
@@ -110,7 +111,7 @@ final class UncleanElection {
         if (!objection.isEmpty()) {
             return objection;
         }
-        int next = request.hasTo() ? request.getTo() : candidates.best(transitions, state);
+        int next = request.hasTo() ? request.getTo() : transitions.lostCopies().bestRemaining(state, candidates);
         if (next == NONE) {
             return "no running broker may lead it";
         }

@@ -6,9 +6,9 @@ import io.muster.controller.decide.Refusal;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.handover.ResumeChoices;
 import io.muster.controller.decide.request.AdminCommand;
-import io.muster.controller.placement.BrokerIndex;
-import io.muster.controller.placement.Candidacies;
-import io.muster.controller.placement.Handlers;
+import io.muster.controller.placement.rules.BrokerIndex;
+import io.muster.controller.placement.rules.Candidacies;
+import io.muster.controller.placement.rules.Handlers;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.PinRecord;
@@ -240,8 +240,7 @@ public record SetPolicy(AlterResourceRequest request) implements AdminCommand<Cr
     /** A broker without a list of its stored partitions could neither keep its replicas up to date nor start again. */
     private void checkLists(Resource altered, MetadataImage image) {
         List<Integer> holders = image.brokerStream()
-                .filter(broker -> Handlers.lacksOnlyList(broker, altered)
-                        && image.resourcesOn(broker.id()).stream().anyMatch(held -> held.id() == altered.id()))
+                .filter(broker -> Handlers.holdsWithoutList(image, broker, altered))
                 .map(Broker::id)
                 .toList();
         if (!holders.isEmpty()) {
