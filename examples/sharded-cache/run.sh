@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs the cache on this machine: three nodes, and a client that asks them for 100 entries. One node is killed in between.
+# Runs the cache on this machine: three nodes, a router, and a client that asks for 100 entries. One node is killed in between.
 #
 #   MUSTER   the muster command (default: that of the source tree)
 set -euo pipefail
@@ -46,10 +46,15 @@ END
 done
 retry "$muster" resources create cache --partitions 12 --replicas 2 --bootstrap "127.0.0.1:$((port + 1))"
 
+java "${small[@]}" -cp 'target/classes:target/lib/*' cache.Router "$port" \
+    "127.0.0.1:$((port + 1)),127.0.0.1:$((port + 2)),127.0.0.1:$((port + 3))" >"$dir/router.log" 2>&1 &
+
 client() { java "${small[@]}" -cp target/classes cache.Client "$1"; }
 client $((port + 7))
-client $((port + 8))
+echo "The same entries through the router:"
+client "$port"
 echo "Node 3 is killed."
 kill -9 "${nodes[2]}"
 wait "${nodes[2]}" 2>/dev/null || true
-client $((port + 7))
+client "$port"
+client $((port + 8))

@@ -3,7 +3,42 @@
 set -euo pipefail
 cd "$(dirname "$0")"
 dir=target/run
-source cluster.sh
+small=(-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1) # starts sooner; leave it out in production
+
+[[ -d target/lib ]] || mvn -B -q package
+rm -rf "$dir"
+mkdir -p "$dir"
+dir=$(cd "$dir" && pwd)
+trap 'kill -CONT $(jobs -p) 2>/dev/null || true; kill $(jobs -p) 2>/dev/null || true; wait' EXIT
+
+PORTS=$((100 + RANDOM % 30)) # what the ports of this cluster begin with
+while (exec 3<>"/dev/tcp/127.0.0.1/${PORTS}01") 2>/dev/null; do
+    PORTS=$((100 + RANDOM % 30))
+done
+export PORTS
+url="jdbc:h2:tcp://127.0.0.1:${PORTS}30/./store"
+
+start_database() {
+    java "${small[@]}" -cp 'target/lib/*' -Dh2.bindAddress=127.0.0.1 org.h2.tools.Server \
+        -tcp -tcpPort "${PORTS}30" -ifNotExists -baseDir "$dir" >"$dir/database.log" 2>&1 &
+    until java "${small[@]}" -cp 'target/lib/*' org.h2.tools.RunScript \
+        -url "$url" -script schema.sql 2>"$dir/schema.log"; do
+        kill -0 $! # it still runs
+        sleep 0.5
+    done
+}
+
+nodes=()
+start_node() { # start_node NUMBER
+    MUSTER_LOG_DIR="$dir/node$1" java "${small[@]}" -cp 'target/classes:target/lib/*' \
+        store.Main "$1" "${PORTS}2$1" "$url" 2>>"$dir/node$1.log" &
+    nodes[$1]=$!
+}
+
+kill_node() { # kill_node NUMBER
+    kill -9 "${nodes[$1]}"
+    wait "${nodes[$1]}" 2>/dev/null || true
+}
 
 ask() { # ask NODE NAME [CURL OPTION...]: until it is answered, for two minutes at most
     curl -sSfL -m 5 --retry 120 --retry-delay 1 --retry-all-errors --retry-max-time 120 "${@:3}" \

@@ -10,7 +10,7 @@ import java.time.Duration;
 
 /**
  * Gets 100 entries from the cache, and puts those that are not there. It knows nothing of partitions: it asks one node and
- * follows redirects. Argument: the port of the node.
+ * follows redirects. Argument: the port of the node, or of the router.
  */
 public final class Client {
     private static final int ENTRIES = 100;

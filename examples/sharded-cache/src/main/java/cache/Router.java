@@ -1,4 +1,4 @@
-package router;
+package cache;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -23,25 +23,21 @@ import java.util.concurrent.Executors;
  * cluster. Arguments: its port, and the nodes to ask first, "host:port,host:port".
  */
 public final class Router {
-    private static final String RESOURCE = "store";
+    private static final String RESOURCE = "cache";
     private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final HttpClient HTTP = HttpClient.newHttpClient();
 
-    private final HttpClient http = HttpClient.newHttpClient();
-    private final MusterClient cluster;
-
-    private Router(MusterClient cluster) {
-        this.cluster = cluster;
-    }
+    private Router() {}
 
     public static void main(String[] args) throws Exception {
         HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", Integer.parseInt(args[0])), 0);
-        Router router = new Router(MusterClient.start(args[1]));
-        server.createContext("/", router::answer);
+        MusterClient cluster = MusterClient.start(args[1]);
+        server.createContext("/", exchange -> answer(exchange, cluster));
         server.setExecutor(Executors.newCachedThreadPool());
         server.start();
     }
 
-    private void answer(HttpExchange exchange) throws IOException {
+    private static void answer(HttpExchange exchange, MusterClient cluster) throws IOException {
         try (exchange) {
             byte[] body = exchange.getRequestBody().readAllBytes();
             String key = exchange.getRequestURI().getPath();
@@ -50,7 +46,7 @@ public final class Router {
                         RESOURCE, key, PATIENCE, (leader, partition) -> forward(leader, exchange, body));
                 exchange.sendResponseHeaders(response.statusCode(), response.body().length);
                 exchange.getResponseBody().write(response.body());
-            } catch (MusterException timeout) {
+            } catch (MusterException noLeader) {
                 exchange.sendResponseHeaders(503, -1);
             }
         } catch (InterruptedException e) {
@@ -59,15 +55,15 @@ public final class Router {
     }
 
     /** @throws IOException if a PUT got no response: it may still be executed, even after a later one */
-    private HttpResponse<byte[]> forward(Leader leader, HttpExchange exchange, byte[] body)
+    private static HttpResponse<byte[]> forward(Leader leader, HttpExchange exchange, byte[] body)
             throws IOException, InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(
-                        URI.create("http://" + leader.endpoints().get("http") + exchange.getRequestURI()))
+        String address = leader.endpoints().get("http");
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + address + exchange.getRequestURI()))
                 .method(exchange.getRequestMethod(), BodyPublishers.ofByteArray(body))
                 .timeout(Duration.ofSeconds(2))
                 .build();
         try {
-            HttpResponse<byte[]> response = http.send(request, BodyHandlers.ofByteArray());
+            HttpResponse<byte[]> response = HTTP.send(request, BodyHandlers.ofByteArray());
             if (response.statusCode() == 307 || response.statusCode() == 503) {
                 throw new NotExecutedException("it does not serve the partition");
             }
