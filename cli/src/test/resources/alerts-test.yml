@@ -1,5 +1,5 @@
 rule_files:
-  - ../../dist/prometheus/muster-alerts.yml
+  - ../../../../packaging/distribution/src/dist/prometheus/muster-alerts.yml
 evaluation_interval: 5s
 tests:
   - name: a quiet cluster raises nothing

@@ -89,13 +89,13 @@ class AdvisedCommandsTest {
                 "libraries/config/src/main",
                 "libraries/client/src/main",
                 "voter/src/main",
-                "cli/src/deb",
+                "packaging/distribution/src/deb",
                 "libraries/quorum/src/main",
                 "controller/src/main",
                 "broker-agent/src/main",
                 "testing/testkit/src/main",
                 "cli/src/main",
-                "cli/src/dist")) {
+                "packaging/distribution/src/dist")) {
             try (Stream<Path> files = Files.walk(ROOT.resolve(part))) {
                 files.filter(Files::isRegularFile)
                         .filter(file ->

@@ -40,8 +40,8 @@ import picocli.CommandLine;
 
 /** What operators are given must fit what a node shows and what the command line can do. */
 class ShippedAlertsTest {
-    private static final Path ALERTS = Path.of("src/dist/prometheus/muster-alerts.yml");
-    private static final Path DASHBOARD = Path.of("src/dist/grafana/muster-dashboard.json");
+    private static final Path ALERTS = Path.of("../packaging/distribution/src/dist/prometheus/muster-alerts.yml");
+    private static final Path DASHBOARD = Path.of("../packaging/distribution/src/dist/grafana/muster-dashboard.json");
     private static final Path RUNBOOKS = Path.of("../docs/runbooks");
 
     /** A node shows them from the first time that there is something to show. */

@@ -119,13 +119,14 @@ public enum EarlierVersion {
         export(source, log);
         // No heap limit: it could be below an initial size in the inherited MAVEN_OPTS.
         Files.writeString(source.resolve(".mvn/jvm.config"), "-XX:TieredStopAtLevel=1\n");
+        String distribution = Files.exists(source.resolve("packaging/distribution")) ? "packaging/distribution" : "cli";
         List<String> maven = List.of(
                 "mvn",
                 "-B",
                 "-ntp",
                 "package",
                 "-pl",
-                "cli,packaging/embedded",
+                distribution + ",packaging/embedded",
                 "-am",
                 "-Dmaven.test.skip",
                 "-Denforcer.skip",

@@ -62,8 +62,8 @@ class SbomIT {
                 }
             }
         }
-        // The first is the subject of the SBOM, and the second has the poms of its parts.
-        shipped.removeIf(name -> name.matches("muster-(cli|quorum-with-ratis)-.*"));
+        // This jar has the poms of its parts.
+        shipped.removeIf(name -> name.startsWith("muster-quorum-with-ratis-"));
     }
 
     @Test

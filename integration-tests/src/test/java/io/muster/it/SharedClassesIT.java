@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("package")
 class SharedClassesIT {
-    private static final Path LIST = Path.of("../cli/src/dist/lib/classes.txt");
+    private static final Path LIST = Path.of("../packaging/distribution/src/dist/lib/classes.txt");
     /** The number that the JVM gives each class, which differs between runs. */
     private static final Pattern ID = Pattern.compile(" id: \\d+$");
     /** Comments, and what a JVM makes at run time. */

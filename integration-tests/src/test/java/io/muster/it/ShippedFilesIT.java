@@ -53,7 +53,8 @@ class ShippedFilesIT {
                 "controller",
                 "broker-agent",
                 "voter",
-                "cli")) {
+                "cli",
+                "packaging/distribution")) {
             for (Path file :
                     files(SOURCES.resolve(part).resolve("src"), ".*/src/(main|dist)/.*\\.(java|properties|yml)")) {
                 named.addAll(found(PAGE, file));

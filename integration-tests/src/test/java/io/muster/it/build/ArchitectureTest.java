@@ -31,8 +31,6 @@ class ArchitectureTest {
         public boolean includes(Location location) {
             return new DoNotIncludeTests().includes(location)
                     && !location.contains("/test/")
-                    // build tooling, which the jar excludes
-                    && !location.contains("io/muster/cli/manual/")
                     // other projects' classes under names of ours
                     && !location.contains("io/muster/shaded/");
         }

@@ -1,4 +1,4 @@
-package io.muster.cli.manual;
+package io.muster.manual;
 
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;

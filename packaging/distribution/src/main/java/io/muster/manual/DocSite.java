@@ -1,4 +1,4 @@
-package io.muster.cli.manual;
+package io.muster.manual;
 
 import com.google.gson.Gson;
 import java.io.IOException;
@@ -48,7 +48,7 @@ final class DocSite {
     }
 
     void write() throws IOException {
-        Path design = root.resolve("cli/src/site");
+        Path design = root.resolve("packaging/distribution/src/site");
         String frame = Files.readString(design.resolve("page.html"));
         for (Path page : pages) {
             String up = "../".repeat(page.getNameCount() - 1);
@@ -72,7 +72,7 @@ final class DocSite {
     private static String highlightJs(String file) throws IOException {
         try (InputStream script = DocSite.class.getResourceAsStream(HIGHLIGHT_JS + file)) {
             if (script == null) {
-                throw new IOException(HIGHLIGHT_JS + file + " is missing; use the version of cli/pom.xml");
+                throw new IOException(HIGHLIGHT_JS + file + " is missing; use the version of packaging/distribution/pom.xml");
             }
             return new String(script.readAllBytes(), StandardCharsets.UTF_8);
         }

@@ -1,4 +1,4 @@
-package io.muster.cli.manual;
+package io.muster.manual;
 
 import io.muster.cli.MusterCommand;
 import java.io.ByteArrayOutputStream;
@@ -37,7 +37,7 @@ public final class Manual {
         String debianVersion = args[2].replace("-SNAPSHOT", "~snapshot");
         compress(
                 out.resolveSibling("changelog.gz"),
-                Files.readString(Path.of(args[0], "cli/src/deb/changelog")).replace("VERSION", debianVersion));
+                Files.readString(Path.of(args[0], "packaging/distribution/src/deb/changelog")).replace("VERSION", debianVersion));
     }
 
     /** A command and all below it. */

@@ -1,4 +1,4 @@
-package io.muster.cli.manual;
+package io.muster.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,16 +10,16 @@ import org.junit.jupiter.api.io.TempDir;
 class DocSiteTest {
     @Test
     void imagesPointToTheDocsDirectoryBesideTheSite(@TempDir Path site) throws IOException {
-        new DocSite(Path.of("..").toAbsolutePath(), site).write();
+        new DocSite(Path.of("../..").toAbsolutePath(), site).write();
 
-        assertThat(Path.of("../docs/images/status-page.png")).isNotEmptyFile();
+        assertThat(Path.of("../../docs/images/status-page.png")).isNotEmptyFile();
         assertThat(site.resolve("index.html")).content().contains("src=\"../docs/images/status-page.png\"");
         assertThat(site.resolve("docs/observing.html")).content().contains("src=\"../../docs/images/status-page.png\"");
     }
 
     @Test
     void theSiteHasItsOwnCopyOfTheHighlighter(@TempDir Path site) throws IOException {
-        new DocSite(Path.of("..").toAbsolutePath(), site).write();
+        new DocSite(Path.of("../..").toAbsolutePath(), site).write();
 
         assertThat(site.resolve("highlight.js")).content().contains("Highlight.js v", "`properties` grammar");
         assertThat(site.resolve("docs/embedding.html"))

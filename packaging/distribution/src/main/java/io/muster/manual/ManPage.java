@@ -1,4 +1,4 @@
-package io.muster.cli.manual;
+package io.muster.manual;
 
 import java.util.Locale;
 import picocli.CommandLine.Model.ArgSpec;

@@ -3,11 +3,11 @@
 <component xmlns="http://maven.apache.org/ASSEMBLY-COMPONENT/2.2.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/ASSEMBLY-COMPONENT/2.2.0 http://maven.apache.org/xsd/component-2.2.0.xsd">
   <fileSets>
     <fileSet>
-      <directory>../docs</directory>
+      <directory>../../docs</directory>
       <outputDirectory>docs</outputDirectory>
     </fileSet>
     <fileSet>
-      <directory>../examples</directory>
+      <directory>../../examples</directory>
       <outputDirectory>examples</outputDirectory>
       <excludes>
         <exclude>*/target/**</exclude>
@@ -15,7 +15,7 @@
       </excludes>
     </fileSet>
     <fileSet>
-      <directory>../examples</directory>
+      <directory>../../examples</directory>
       <outputDirectory>examples</outputDirectory>
       <includes>
         <include>*/run.sh</include>
@@ -23,7 +23,7 @@
       <fileMode>0755</fileMode>
     </fileSet>
     <fileSet>
-      <directory>..</directory>
+      <directory>../..</directory>
       <outputDirectory>.</outputDirectory>
       <includes>
         <include>*.md</include>
@@ -41,7 +41,7 @@
     </fileSet>
     <!-- the testkit depends on the whole API, so its javadoc is complete -->
     <fileSet>
-      <directory>../testing/testkit/target/reports/apidocs</directory>
+      <directory>../../testing/testkit/target/reports/apidocs</directory>
       <outputDirectory>site/api</outputDirectory>
     </fileSet>
   </fileSets>

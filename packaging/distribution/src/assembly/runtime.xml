@@ -26,6 +26,7 @@
     <dependencySet>
       <outputDirectory>lib</outputDirectory>
       <scope>runtime</scope>
+      <useProjectArtifact>false</useProjectArtifact>
       <excludes>
         <!-- inside muster-broker-agent -->
         <exclude>io.smallrye.config:*</exclude>
