@@ -8,7 +8,7 @@ import io.muster.error.ErrorCode;
 import io.muster.net.HostPort;
 import io.muster.rpc.v1.AdminServiceGrpc;
 import io.muster.rpc.v1.AdminServiceGrpc.AdminServiceBlockingStub;
-import io.muster.testkit.history.Outcome;
+import io.muster.it.history.Outcome;
 import java.net.ConnectException;
 import java.util.List;
 import java.util.Random;

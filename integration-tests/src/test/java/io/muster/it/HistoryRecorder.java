@@ -1,10 +1,10 @@
 package io.muster.it;
 
-import io.muster.testkit.history.Change;
-import io.muster.testkit.history.Effect;
-import io.muster.testkit.history.History;
-import io.muster.testkit.history.Outcome;
-import io.muster.testkit.history.Read;
+import io.muster.it.history.Change;
+import io.muster.it.history.Effect;
+import io.muster.it.history.History;
+import io.muster.it.history.Outcome;
+import io.muster.it.history.Read;
 import io.muster.testkit.witness.Beat;
 import io.muster.testkit.witness.BeatObserver;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package io.muster.it;
 
 import io.muster.quorum.files.RatisLogReader;
 import io.muster.quorum.files.RatisLogReader.Item;
-import io.muster.testkit.history.CommittedLog;
-import io.muster.testkit.history.CommittedLog.Entry;
+import io.muster.it.history.CommittedLog;
+import io.muster.it.history.CommittedLog.Entry;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;

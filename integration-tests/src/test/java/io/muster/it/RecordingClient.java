@@ -2,7 +2,7 @@ package io.muster.it;
 
 import io.muster.rpc.v1.AdminServiceGrpc.AdminServiceBlockingStub;
 import io.muster.rpc.v1.ChangeOptions;
-import io.muster.testkit.history.Change;
+import io.muster.it.history.Change;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Function;

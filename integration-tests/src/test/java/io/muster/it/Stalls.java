@@ -1,6 +1,6 @@
 package io.muster.it;
 
-import io.muster.testkit.history.FaultPeriod;
+import io.muster.it.history.FaultPeriod;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

@@ -3,8 +3,8 @@ package io.muster.it;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.muster.testkit.history.CommitGap;
-import io.muster.testkit.history.VoterPeriod;
+import io.muster.it.history.CommitGap;
+import io.muster.it.history.VoterPeriod;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.LongStream;

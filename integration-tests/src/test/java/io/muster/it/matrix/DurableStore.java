@@ -7,7 +7,7 @@ import io.muster.client.ResourceSpec;
 import io.muster.it.StoreNode;
 import io.muster.it.store.ReplicatedStore;
 import io.muster.it.store.StoreFiles;
-import io.muster.testkit.history.DataEvent;
+import io.muster.it.history.DataEvent;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

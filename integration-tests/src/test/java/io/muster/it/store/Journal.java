@@ -1,6 +1,6 @@
 package io.muster.it.store;
 
-import io.muster.testkit.history.DataEvent;
+import io.muster.it.history.DataEvent;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

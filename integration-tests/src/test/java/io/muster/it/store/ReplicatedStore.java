@@ -5,7 +5,7 @@ import io.muster.agent.Partition;
 import io.muster.agent.RetryLater;
 import io.muster.agent.Workload;
 import io.muster.rpc.v1.PartitionInfo;
-import io.muster.testkit.history.DataEvent;
+import io.muster.it.history.DataEvent;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;

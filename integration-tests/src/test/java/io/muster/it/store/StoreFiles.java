@@ -1,8 +1,8 @@
 package io.muster.it.store;
 
 import io.muster.agent.Partition;
-import io.muster.testkit.history.DataEvent;
-import io.muster.testkit.history.DataEvent.Kind;
+import io.muster.it.history.DataEvent;
+import io.muster.it.history.DataEvent.Kind;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;

@@ -1,4 +1,4 @@
-package io.muster.testkit.history;
+package io.muster.it.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,7 +13,7 @@ import io.muster.log.v1.PartitionChangesRecord;
 import io.muster.log.v1.Record;
 import io.muster.log.v1.ResourceRecord;
 import io.muster.log.v1.StateKind;
-import io.muster.testkit.history.DataEvent.Kind;
+import io.muster.it.history.DataEvent.Kind;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;

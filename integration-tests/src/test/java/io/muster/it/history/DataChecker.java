@@ -1,4 +1,4 @@
-package io.muster.testkit.history;
+package io.muster.it.history;
 
 import io.muster.log.v1.Batch;
 import io.muster.log.v1.StateKind;

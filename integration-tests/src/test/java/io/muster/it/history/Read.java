@@ -1,4 +1,4 @@
-package io.muster.testkit.history;
+package io.muster.it.history;
 
 import io.muster.metadata.image.MetadataImage;
 import java.util.function.Function;

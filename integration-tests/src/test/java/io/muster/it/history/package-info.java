@@ -5,6 +5,6 @@
  * no processes, network or clock. Depends on the invariants and on the records of the witness.
  */
 @NullMarked
-package io.muster.testkit.history;
+package io.muster.it.history;
 
 import org.jspecify.annotations.NullMarked;

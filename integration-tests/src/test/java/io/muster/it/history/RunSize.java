@@ -1,4 +1,4 @@
-package io.muster.testkit.history;
+package io.muster.it.history;
 
 import java.util.List;
 

@@ -1,4 +1,4 @@
-package io.muster.testkit.history;
+package io.muster.it.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,7 +15,7 @@ import io.muster.log.v1.Record;
 import io.muster.log.v1.ResourceRecord;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
-import io.muster.testkit.history.CommittedLog.Entry;
+import io.muster.it.history.CommittedLog.Entry;
 import io.muster.testkit.witness.Beat;
 import io.muster.testkit.witness.WitnessedPartition;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package io.muster.testkit.history;
+package io.muster.it.history;
 
 /**
  * A change that a client requested. All times come from one monotonic clock.

@@ -1,4 +1,4 @@
-package io.muster.testkit.history;
+package io.muster.it.history;
 
 /** The rules that a run must not violate. */
 public enum Rule {

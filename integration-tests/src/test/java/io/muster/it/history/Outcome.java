@@ -1,4 +1,4 @@
-package io.muster.testkit.history;
+package io.muster.it.history;
 
 /** The outcome of a change, as the client knows it. */
 public enum Outcome {
