@@ -94,6 +94,7 @@ class AdvisedCommandsTest {
                 "controller/src/main",
                 "broker-agent/src/main",
                 "testing/testkit/src/main",
+                "testing/harness/src/main",
                 "cli/src/main",
                 "packaging/distribution/src/dist")) {
             try (Stream<Path> files = Files.walk(ROOT.resolve(part))) {

@@ -1,5 +1,6 @@
 package io.muster.it;
 
+import io.muster.testkit.witness.WitnessWorkload;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,8 +22,9 @@ final class EmbeddedJar {
         return file() + ":" + dependencies();
     }
 
+    /** Of the harness, only the witness runs on this path: it uses no relocated library. */
     static String pathWithTestkit() {
-        return path() + ":" + jarOf("embedded-testkit");
+        return path() + ":" + jarOf("embedded-testkit") + ":" + NodeProcess.classesOf(WitnessWorkload.class);
     }
 
     /** The class path of the release that {@link EarlierVersion} has built in {@code home}. */

@@ -1,0 +1,16 @@
+<configuration>
+  <appender name="err" class="ch.qos.logback.core.ConsoleAppender">
+    <target>System.err</target>
+    <encoder>
+      <pattern>%d{HH:mm:ss.SSS} %-5level %logger{20} %msg%n</pattern>
+    </encoder>
+  </appender>
+  <!-- stack traces of every peer that a test closes -->
+  <logger name="org.apache.ratis" level="OFF"/>
+  <logger name="io.muster" level="ERROR"/>
+  <!-- The simulated controllers complain about simulated faults. -->
+  <logger name="io.muster.controller" level="OFF"/>
+  <root level="WARN">
+    <appender-ref ref="err"/>
+  </root>
+</configuration>
