@@ -1,5 +1,7 @@
 package io.muster.it;
 
+import io.muster.it.history.Outcome;
+import io.muster.it.history.Read;
 import io.muster.log.v1.OwnershipMode;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
@@ -16,8 +18,6 @@ import io.muster.rpc.v1.ListResourcesReply;
 import io.muster.rpc.v1.ListResourcesRequest;
 import io.muster.rpc.v1.MovePartitionRequest;
 import io.muster.rpc.v1.SetBrokerFenceRequest;
-import io.muster.it.history.Outcome;
-import io.muster.it.history.Read;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

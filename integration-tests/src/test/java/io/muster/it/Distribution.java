@@ -31,8 +31,7 @@ final class Distribution {
         }
         Path home = Path.of(given).toAbsolutePath().normalize();
         if (!Files.isExecutable(home.resolve("bin/muster"))) {
-            throw new IllegalStateException(
-                    "no distribution at " + home + ": build it first (mvn package)");
+            throw new IllegalStateException("no distribution at " + home + ": build it first (mvn package)");
         }
         return home;
     }

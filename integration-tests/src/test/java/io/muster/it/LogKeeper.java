@@ -1,9 +1,9 @@
 package io.muster.it;
 
-import io.muster.quorum.files.RatisLogReader;
-import io.muster.quorum.files.RatisLogReader.Item;
 import io.muster.it.history.CommittedLog;
 import io.muster.it.history.CommittedLog.Entry;
+import io.muster.quorum.files.RatisLogReader;
+import io.muster.quorum.files.RatisLogReader.Item;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;

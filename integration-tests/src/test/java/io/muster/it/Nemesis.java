@@ -1,9 +1,9 @@
 package io.muster.it;
 
+import io.muster.it.history.FaultPeriod;
 import io.muster.it.lab.WallClock;
 import io.muster.it.store.PrepareFault;
 import io.muster.it.store.StoreFiles;
-import io.muster.it.history.FaultPeriod;
 import io.muster.testkit.process.InjectedFault;
 import io.muster.testkit.process.NetworkLab;
 import io.muster.testkit.process.NetworkLab.Direction;

@@ -1,8 +1,8 @@
 package io.muster.it;
 
+import io.muster.it.history.Change;
 import io.muster.rpc.v1.AdminServiceGrpc.AdminServiceBlockingStub;
 import io.muster.rpc.v1.ChangeOptions;
-import io.muster.it.history.Change;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Function;

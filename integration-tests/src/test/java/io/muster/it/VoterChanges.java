@@ -1,10 +1,10 @@
 package io.muster.it;
 
+import io.muster.it.history.VoterPeriod;
 import io.muster.rpc.v1.ChangeOptions;
 import io.muster.rpc.v1.ChangeVotersRequest;
 import io.muster.rpc.v1.DescribeNodeReply;
 import io.muster.task.SharedThreads;
-import io.muster.it.history.VoterPeriod;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -34,7 +34,8 @@ class ConfigReferenceTest {
     @ParameterizedTest
     @ValueSource(strings = {"node.properties", "controller.properties", "broker.properties"})
     void theExamplesAreRight(String name) {
-        Path example = repository().resolve("packaging/distribution/src/dist/conf").resolve(name);
+        Path example =
+                repository().resolve("packaging/distribution/src/dist/conf").resolve(name);
         NodeConfig config = NodeConfigReader.read(example, Map.of(), Map.of(), Map.of());
         assertThat(config.httpListener()).isPresent();
         assertThat(config.plaintextForOthers()).isEmpty();

@@ -17,7 +17,7 @@ import io.muster.rpc.v1.Batches;
 import io.muster.rpc.v1.SnapshotPiece;
 import io.muster.rpc.v1.WatchReply;
 import io.muster.testkit.sim.node.PlantedBugs;
-import io.muster.testkit.sim.run.SimSetup;
+import io.muster.testkit.sim.rounds.SimSetup;
 import io.muster.testkit.sim.run.Simulation;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -2,6 +2,7 @@ package io.muster.it.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.it.history.DataEvent.Kind;
 import io.muster.log.v1.Batch;
 import io.muster.log.v1.BrokerRecord;
 import io.muster.log.v1.BrokerState;
@@ -13,7 +14,6 @@ import io.muster.log.v1.PartitionChangesRecord;
 import io.muster.log.v1.Record;
 import io.muster.log.v1.ResourceRecord;
 import io.muster.log.v1.StateKind;
-import io.muster.it.history.DataEvent.Kind;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;

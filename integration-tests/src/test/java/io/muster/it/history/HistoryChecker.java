@@ -1,9 +1,9 @@
 package io.muster.it.history;
 
+import io.muster.it.history.CommittedLog.Entry;
 import io.muster.log.v1.Batch;
 import io.muster.metadata.image.InvariantViolation;
 import io.muster.metadata.image.MetadataImage;
-import io.muster.it.history.CommittedLog.Entry;
 import io.muster.testkit.invariant.InvariantBroken;
 import io.muster.testkit.invariant.Invariants;
 import java.util.ArrayList;

@@ -2,6 +2,7 @@ package io.muster.it.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.it.history.CommittedLog.Entry;
 import io.muster.log.v1.Batch;
 import io.muster.log.v1.BrokerRecord;
 import io.muster.log.v1.BrokerState;
@@ -15,7 +16,6 @@ import io.muster.log.v1.Record;
 import io.muster.log.v1.ResourceRecord;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
-import io.muster.it.history.CommittedLog.Entry;
 import io.muster.testkit.witness.Beat;
 import io.muster.testkit.witness.WitnessedPartition;
 import java.util.ArrayList;

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.muster.agent.Partition;
 import io.muster.agent.RetryLater;
-import io.muster.rpc.v1.PartitionInfo;
-import io.muster.testkit.FakeOwnership;
 import io.muster.it.history.DataChecker;
 import io.muster.it.history.DataSize;
 import io.muster.it.history.Rule;
 import io.muster.it.history.Violation;
+import io.muster.rpc.v1.PartitionInfo;
+import io.muster.testkit.FakeOwnership;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

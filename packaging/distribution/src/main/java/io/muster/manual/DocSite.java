@@ -72,7 +72,8 @@ final class DocSite {
     private static String highlightJs(String file) throws IOException {
         try (InputStream script = DocSite.class.getResourceAsStream(HIGHLIGHT_JS + file)) {
             if (script == null) {
-                throw new IOException(HIGHLIGHT_JS + file + " is missing; use the version of packaging/distribution/pom.xml");
+                throw new IOException(
+                        HIGHLIGHT_JS + file + " is missing; use the version of packaging/distribution/pom.xml");
             }
             return new String(script.readAllBytes(), StandardCharsets.UTF_8);
         }

@@ -37,7 +37,8 @@ public final class Manual {
         String debianVersion = args[2].replace("-SNAPSHOT", "~snapshot");
         compress(
                 out.resolveSibling("changelog.gz"),
-                Files.readString(Path.of(args[0], "packaging/distribution/src/deb/changelog")).replace("VERSION", debianVersion));
+                Files.readString(Path.of(args[0], "packaging/distribution/src/deb/changelog"))
+                        .replace("VERSION", debianVersion));
     }
 
     /** A command and all below it. */

@@ -4,10 +4,11 @@ import io.muster.agent.Workload;
 import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.OwnershipMode;
 import io.muster.log.v1.StateKind;
-import io.muster.testkit.sim.run.SimSetup;
-import io.muster.testkit.sim.run.Simulate;
-import io.muster.testkit.sim.run.SimulationFailed;
-import io.muster.testkit.sim.run.SimulationSummary;
+import io.muster.testkit.sim.rounds.Rounds;
+import io.muster.testkit.sim.rounds.SimSetup;
+import io.muster.testkit.sim.rounds.Simulate;
+import io.muster.testkit.sim.rounds.SimulationFailed;
+import io.muster.testkit.sim.rounds.SimulationSummary;
 import io.muster.testkit.sim.work.SimApplication;
 import io.muster.testkit.sim.work.SimHost;
 import io.muster.testkit.sim.work.SimView;
@@ -197,12 +198,13 @@ public final class Rehearsal<W> {
         work.addAll(others);
         long count = lastSeed - firstSeed + 1;
         AtomicBoolean failed = new AtomicBoolean();
+        SimSetup setup = new SimSetup(Application::new, brokers, work, faults);
         SimulationSummary summary = new Simulate(
                         firstSeed,
                         count,
                         duration,
                         (int) Math.min(threads, count),
-                        new SimSetup(Application::new, brokers, work, faults))
+                        (seed, steps) -> new Rounds(seed, setup, steps))
                 .run(
                         () -> !failed.get(),
                         () -> true,

@@ -1,6 +1,6 @@
 package io.muster.testkit;
 
-import io.muster.testkit.sim.run.SimulationFailed;
+import io.muster.testkit.sim.rounds.SimulationFailed;
 
 /**
  * Thrown if a check failed in a run, or if Muster itself did. The message contains the seed and the preceding events.

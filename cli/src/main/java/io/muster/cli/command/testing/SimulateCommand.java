@@ -7,10 +7,11 @@ import io.muster.cli.output.ExitCodes;
 import io.muster.cli.output.Json;
 import io.muster.cli.output.OutputOption;
 import io.muster.testkit.invariant.FailureClass;
-import io.muster.testkit.sim.run.PairCoverage;
-import io.muster.testkit.sim.run.Simulate;
-import io.muster.testkit.sim.run.SimulationFailed;
-import io.muster.testkit.sim.run.SimulationSummary;
+import io.muster.testkit.sim.rounds.PairCoverage;
+import io.muster.testkit.sim.rounds.Simulate;
+import io.muster.testkit.sim.rounds.SimulationFailed;
+import io.muster.testkit.sim.rounds.SimulationSummary;
+import io.muster.testkit.sim.run.Simulation;
 import io.muster.testkit.sim.work.DataEvent;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -92,7 +93,7 @@ public final class SimulateCommand implements Callable<Integer> {
         Signals.on("INT", () -> interrupted.set(true));
         PrintWriter out = spec.commandLine().getOut();
         Duration each = Duration.ofMillis(Math.max(1, Math.round(hours * 3_600_000)));
-        SimulationSummary summary = new Simulate(seed, seeds, each, (int) Math.min(threads, seeds))
+        SimulationSummary summary = new Simulate(seed, seeds, each, (int) Math.min(threads, seeds), Simulation::of)
                 .run(() -> true, () -> !interrupted.get(), this::tell, trace ? tracer(out) : null);
         if (output.isJson()) {
             out.println(Json.of(toJson(summary)));
