@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -51,12 +52,9 @@ final class CliReference {
                 .forEach((code, meaning) -> page.append("| %s | %s |\n".formatted(code, meaning)));
         Map<String, List<String>> groups = new LinkedHashMap<>();
         groups.put("connection", CONNECTION);
-        CommandSpec drain = root.commandLine()
-                .getSubcommands()
-                .get("brokers")
-                .getSubcommands()
-                .get("drain")
-                .getCommandSpec();
+        CommandLine brokers = Objects.requireNonNull(root.subcommands().get("brokers"));
+        CommandSpec drain =
+                Objects.requireNonNull(brokers.getSubcommands().get("drain")).getCommandSpec();
         groups.put(
                 "change",
                 CHANGE.stream().map(drain::findOption).map(CliReference::item).toList());
