@@ -199,6 +199,11 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
                 .withReports(observation, CopyReports.ASSUMED);
     }
 
+    /** The cluster's clock, which is no earlier than in {@code image}. Any thread may call this. */
+    public long clockMs(MetadataImage image) {
+        return loop.clockMs(image);
+    }
+
     private DecisionContext context(long clockMs, int pieceBytes) {
         return new DecisionContext(clockMs, pieceBytes)
                 .withQuota(quota)

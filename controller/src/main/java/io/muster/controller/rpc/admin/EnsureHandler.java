@@ -1,5 +1,6 @@
 package io.muster.controller.rpc.admin;
 
+import io.muster.controller.decide.resource.JoiningBrokers;
 import io.grpc.stub.StreamObserver;
 import io.muster.client.transport.MessageLimits;
 import io.muster.controller.decide.request.AdminChange;
@@ -42,9 +43,12 @@ final class EnsureHandler {
     void ensure(EnsureResourcesRequest request, StreamObserver<EnsureResourcesReply> reply) {
         reads.withImage(false, reply, image -> {
             check(request);
+            Optional<CompletableFuture<Outcome>> postponed = JoiningBrokers.refusal(image, controller.clockMs(image))
+                    .map(refusal -> CompletableFuture.completedFuture(refused(refusal)));
             List<CompletableFuture<Outcome>> outcomes = request.getResourcesList().stream()
                     .map(resource -> existing(resource)
                             .map(CompletableFuture::completedFuture)
+                            .or(() -> postponed)
                             .orElseGet(() -> create(resource, request.getOptions())))
                     .toList();
             var unused = CompletableFuture.allOf(outcomes.toArray(CompletableFuture<?>[]::new))

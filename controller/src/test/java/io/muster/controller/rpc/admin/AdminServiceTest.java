@@ -1,5 +1,8 @@
 package io.muster.controller.rpc.admin;
 
+import io.muster.controller.Rig;
+import io.muster.controller.decide.membership.UnfenceBroker;
+import io.muster.controller.decide.membership.RegisterBroker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -309,6 +312,49 @@ class AdminServiceTest {
                         tuple(0, "FAILED_PRECONDITION", true),
                         tuple(0, "INVALID_ARGUMENT", false),
                         tuple(2, "", false));
+    }
+
+    @Test
+    void ensuringWaitsForTheLastOfTheBrokersThatStartTogether() {
+        lead();
+        admin.createResource(resource("old", 1, 1));
+        registerFenced(3);
+        assertThat(ensure("orders").getBrokerShortage()).isTrue();
+        assertThat(ensure("old").hasResource()).isTrue();
+
+        voter.on(() -> voter.rig.ask(new UnfenceBroker(3, voter.rig.brokerState(3).epoch(), "test")));
+        assertThat(ensure("orders").hasResource()).isTrue();
+        assertThat(voter.rig.log.image().work(3).leaders()).isPositive();
+    }
+
+    @Test
+    void ensuringWaitsAtMostASecondForAFencedBroker() {
+        lead();
+        registerFenced(3);
+        pass(900);
+        assertThat(ensure("orders").getErrorMessage()).contains("Broker 3 is still joining");
+
+        pass(100);
+        registerFenced(4);
+        assertThat(ensure("orders").hasResource()).isTrue();
+    }
+
+    private void pass(long ms) {
+        voter.on(() -> {
+            voter.rig.pass(ms);
+            return true;
+        });
+    }
+
+    private void registerFenced(int id) {
+        voter.on(() -> voter.rig.ask(new RegisterBroker(Rig.broker(id, "i" + id), false)));
+    }
+
+    private EnsureResourcesReply.Outcome ensure(String name) {
+        return admin.ensureResources(EnsureResourcesRequest.newBuilder()
+                        .addResources(resource(name, 6, 1))
+                        .build())
+                .getOutcomes(0);
     }
 
     @Test
