@@ -45,6 +45,7 @@ public final class Breadth {
             Events events = new Events(cluster, timings);
             events.start();
             events.ofBrokers();
+            cluster.awaitRest();
             Commands.time(cluster, timings);
             HttpRoutes.time(cluster, timings);
             JavaCalls.time(cluster, timings);

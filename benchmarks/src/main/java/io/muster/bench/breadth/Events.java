@@ -22,7 +22,7 @@ record Events(LocalMembers cluster, Timings timings) {
         });
         timings.event("from there until even", cluster::awaitEven);
         if (cluster.shape != Shape.JOBS) {
-            timings.event(
+            event(
                     "a checkpoint of each partition",
                     () -> cluster.members().stream()
                             .flatMap(member -> member.owned().stream())
@@ -35,32 +35,33 @@ record Events(LocalMembers cluster, Timings timings) {
 
     void ofBrokers() {
         transferTo(3);
-        timings.event("controller transfer", () -> transferTo(2));
+        event("controller transfer", () -> transferTo(2));
         Muster first = cluster.member(1).muster();
-        timings.event("drain", () -> {
+        event("drain", () -> {
             if (!first.drain(LocalMembers.TIMEOUT)) {
                 throw new IllegalStateException("The drain timed out");
             }
             cluster.awaitEmpty(1);
         });
-        timings.event("end of a drain, until even", () -> {
+        event("end of a drain, until even", () -> {
             first.endDrain();
             cluster.awaitEven();
         });
-        timings.event("maintenance", () -> {
+        event("maintenance", () -> {
             Commands.run(cluster, "brokers maintenance 2 --for 10m --detach");
             cluster.awaitEmpty(2);
         });
-        timings.event("end of a maintenance, until even", () -> {
+        event("end of a maintenance, until even", () -> {
             Commands.run(cluster, "operations cancel " + Commands.newestOperation(cluster));
             cluster.awaitEven();
         });
-        timings.event("orderly stop", () -> stop(3));
-        timings.event("restart, until even", () -> join(3));
-        timings.event("join, until even", () -> join(4));
-        timings.event("decommission", () -> {
+        event("orderly stop", () -> stop(3));
+        event("restart, until even", () -> join(3));
+        event("join, until even", () -> join(4));
+        event("decommission", () -> {
             Commands.run(cluster, "brokers decommission 4 --detach");
             cluster.awaitEmpty(4);
+            cluster.await(() -> !cluster.hasReplicas(4));
         });
         cluster.stop(4);
     }
@@ -79,9 +80,9 @@ record Events(LocalMembers cluster, Timings timings) {
                 ofEach("creation", name -> admin.ensureResource("new-" + name, cluster.spec()), cluster.size);
             }
             case JOBS ->
-                timings.event("`muster jobs run`", () -> Commands.run(cluster, "jobs run " + cluster.names.get(0)));
+                event("`muster jobs run`", () -> Commands.run(cluster, "jobs run " + cluster.names.get(0)));
             case ELECTIONS ->
-                timings.event("a member leaves all elections", () -> {
+                event("a member leaves all elections", () -> {
                     cluster.member(1).candidacies().forEach(Candidacy::close);
                     cluster.awaitEmpty(1);
                 });
@@ -90,7 +91,12 @@ record Events(LocalMembers cluster, Timings timings) {
 
     void stopOfController() {
         transferTo(2);
-        timings.event("orderly stop of the controller", () -> stop(2));
+        event("orderly stop of the controller", () -> stop(2));
+    }
+
+    private void event(String title, Timings.Step step) {
+        cluster.awaitRest();
+        timings.event(title, step);
     }
 
     private void transferTo(int id) {
@@ -111,7 +117,7 @@ record Events(LocalMembers cluster, Timings timings) {
 
     /** Changes each resource, and waits until {@code served} partitions are served. */
     private void ofEach(String title, Function<String, CompletionStage<?>> change, int served) {
-        timings.event(title + " of each resource", () -> {
+        event(title + " of each resource", () -> {
             Deque<CompletionStage<?>> calls = new ArrayDeque<>();
             for (String name : cluster.names) {
                 calls.add(change.apply(name));

@@ -1,5 +1,14 @@
 package io.muster.bench.breadth;
 
+import java.util.stream.LongStream;
+import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.TimeUnit;
+import java.lang.management.ThreadMXBean;
+import java.lang.management.ManagementFactory;
+import io.muster.client.Answers;
+import io.muster.rpc.v1.DescribeBalanceRequest;
+import io.muster.rpc.v1.DescribeBalanceReply;
+import io.muster.rpc.v1.ListBrokersRequest;
 import io.muster.Candidacy;
 import io.muster.Muster;
 import io.muster.Workloads;
@@ -35,6 +44,9 @@ final class LocalMembers implements AutoCloseable {
 
     private static final int VOTERS = 3;
     private static final int POLL_MS = 3;
+
+    /** The members are idle when all threads together work for less than a quarter of this time. */
+    private static final int IDLE_MS = 40;
 
     final Shape shape;
     final int size;
@@ -157,6 +169,39 @@ final class LocalMembers implements AutoCloseable {
                     && members.values().stream()
                             .allMatch(member -> member.muster().health().isReady());
         });
+    }
+
+    boolean hasReplicas(int id) {
+        return Answers.await(admin().listBrokers(ListBrokersRequest.getDefaultInstance())).getBrokersList().stream()
+                .anyMatch(broker -> broker.getId() == id && broker.getReplicas() > 0);
+    }
+
+    /** Waits for the work that outlasts an event, such as the drops after a deletion. It would be charged to the next row. */
+    void awaitRest() {
+        try {
+            await(() -> isIdle() && isBalanced());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("Interrupted between two rows", e);
+        }
+    }
+
+    private static boolean isIdle() {
+        long beforeNs = cpuNs();
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(IDLE_MS));
+        return Math.abs(cpuNs() - beforeNs) < TimeUnit.MILLISECONDS.toNanos(IDLE_MS) / 4; // falls if a thread ends
+    }
+
+    private static long cpuNs() {
+        ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+        return LongStream.of(threads.getAllThreadIds())
+                .map(threads::getThreadCpuTime)
+                .sum();
+    }
+
+    private boolean isBalanced() {
+        DescribeBalanceReply balance = Answers.await(admin().describeBalance(DescribeBalanceRequest.getDefaultInstance()));
+        return balance.getMoving() == 0 && balance.getNextChanges() == 0;
     }
 
     void await(BooleanSupplier condition) throws InterruptedException {

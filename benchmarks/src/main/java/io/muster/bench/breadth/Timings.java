@@ -7,14 +7,13 @@ import java.util.concurrent.Callable;
 /** The times of one cluster, by the title of their row. Not thread-safe. */
 final class Timings {
     private static final int READS = 3;
-    private static final int REPEATED_BELOW_MS = 400;
     private static final long LOOP_NS = 3_000_000;
 
     /** The kinds of rows. Below its floor, a time is mostly noise. */
     enum Kind {
         /** Happens once, and includes commits and the scheduling of several members. */
         EVENT(50),
-        /** A request; the quickest of three counts, unless the first is slow. */
+        /** A request; the quickest of three counts. */
         READ(5),
         /** Answered from memory; the mean of the quickest of three loops counts. */
         CALL(0.001);
@@ -41,7 +40,7 @@ final class Timings {
 
     void read(String title, Step step) {
         double ms = timeMs(title, step);
-        for (int i = 1; i < READS && ms < REPEATED_BELOW_MS; i++) {
+        for (int i = 1; i < READS; i++) {
             ms = Math.min(ms, timeMs(title, step));
         }
         rows.put(title, new Time(Kind.READ, ms));
