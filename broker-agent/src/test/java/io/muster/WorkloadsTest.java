@@ -1,6 +1,5 @@
 package io.muster;
 
-import io.muster.agent.core.port.ElectionEntries;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,6 +8,7 @@ import io.muster.agent.Partition;
 import io.muster.agent.RetryLater;
 import io.muster.agent.Workload;
 import io.muster.agent.core.port.CallbackKind;
+import io.muster.agent.core.port.ElectionEntries;
 import io.muster.agent.work.Application;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -82,18 +82,20 @@ class WorkloadsTest {
 
     @Test
     void namingItsResourcesKeepsAWorkloadsReasonAndSkipsItsDefaultMethods() {
-        Application application = new Application(Workloads.only(Set.of(PARTITION.resource()), new Workload() {
-            @Override
-            public void lead(Ownership ownership) {}
+        Application application = new Application(
+                Workloads.only(Set.of(PARTITION.resource()), new Workload() {
+                    @Override
+                    public void lead(Ownership ownership) {}
 
-            @Override
-            public void release(Ownership ownership, Duration timeLeft) {}
+                    @Override
+                    public void release(Ownership ownership, Duration timeLeft) {}
 
-            @Override
-            public String unhealthyReason() {
-                return "its disk is full";
-            }
-        }), new ElectionEntries());
+                    @Override
+                    public String unhealthyReason() {
+                        return "its disk is full";
+                    }
+                }),
+                new ElectionEntries());
 
         assertThat(application.unhealthyReason()).isEqualTo("its disk is full");
         assertThat(application.ignores(CallbackKind.PREPARE, PARTITION)).isTrue();

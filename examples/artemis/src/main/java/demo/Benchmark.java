@@ -20,7 +20,8 @@ public final class Benchmark {
     /** For a restarted broker. During its first session timeout, its voter must assume that it has just renewed every lease. */
     private static final long SETTLING_MS = 1800;
 
-    private record Result(List<Duration> kills, List<Duration> provedKills, List<Duration> stops, Elections elections) {}
+    private record Result(
+            List<Duration> kills, List<Duration> provedKills, List<Duration> stops, Elections elections) {}
 
     private final Pair pair;
     private int active = 1;

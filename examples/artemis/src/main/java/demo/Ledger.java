@@ -49,8 +49,10 @@ final class Ledger {
     /** @param acknowledged the {@link #ids} from before {@code stored} was read */
     synchronized List<String> problems(Set<String> acknowledged, Set<String> stored) {
         List<String> problems = new ArrayList<>();
-        List<String> lost =
-                acknowledged.stream().filter(id -> !stored.contains(id)).sorted().toList();
+        List<String> lost = acknowledged.stream()
+                .filter(id -> !stored.contains(id))
+                .sorted()
+                .toList();
         if (!lost.isEmpty()) {
             problems.add("Acknowledged messages are lost: " + lost.size() + ", such as " + lost.get(0) + ".");
         }

@@ -28,7 +28,8 @@ final class Pair {
         this.primary = primary;
         this.backup = backup;
         this.failsBack = failsBack;
-        producers = List.of(Producer.start(primary, port(primary), ledger), Producer.start(backup, port(backup), ledger));
+        producers =
+                List.of(Producer.start(primary, port(primary), ledger), Producer.start(backup, port(backup), ledger));
     }
 
     /** Starts a broker, once its previous process has ended. */

@@ -37,8 +37,8 @@ record Activation(ReplicationPrimaryActivation primary) {
         if (listener instanceof ReplicationPrimaryActivation primary) {
             return new Activation(primary);
         }
-        throw new IllegalArgumentException("MusterLockManager cannot guard " + listener.getClass().getName()
-                + ". Use it only in <replication> of <ha-policy>.");
+        throw new IllegalArgumentException("MusterLockManager cannot guard "
+                + listener.getClass().getName() + ". Use it only in <replication> of <ha-policy>.");
     }
 
     ActiveMQServer server() {
@@ -54,7 +54,8 @@ record Activation(ReplicationPrimaryActivation primary) {
      * The link to the backup. After a failure, Artemis clears it when it has raised the activation sequence, or has decided to stop. The getter
      * would block an I/O thread, because Artemis holds its monitor throughout a failback.
      */
-    @Nullable ReplicationManager replication() {
+    @Nullable
+    ReplicationManager replication() {
         return (ReplicationManager) REPLICATION.getVolatile(primary);
     }
 

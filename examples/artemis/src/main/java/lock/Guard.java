@@ -56,6 +56,8 @@ final class Guard implements ActiveMQServerConnectionPlugin {
 
     private static boolean isConnected(ReplicationManager link) {
         RemotingConnection connection = link.getBackupTransportConnection();
-        return link.isStarted() && connection != null && connection.getTransportConnection().isOpen();
+        return link.isStarted()
+                && connection != null
+                && connection.getTransportConnection().isOpen();
     }
 }

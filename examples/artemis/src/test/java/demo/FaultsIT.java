@@ -150,7 +150,9 @@ class FaultsIT {
         List<Integer> restarted = new ArrayList<>();
         try {
             while (run.isAlive()) {
-                cluster.await("restart run", () -> !run.isAlive() || requestedRestart().isPresent());
+                cluster.await(
+                        "restart run",
+                        () -> !run.isAlive() || requestedRestart().isPresent());
                 for (int node : requestedRestart().stream().toList()) {
                     cluster.process(node).signal("TERM");
                     pair.start(node);

@@ -42,7 +42,8 @@ final class Operator {
         Map<String, String> keys = new HashMap<>(Map.of(
                 "security.mode", "required",
                 "security.key.file", directory.resolve("node-" + node + ".key").toString(),
-                "security.certificate.file", directory.resolve("node-" + node + ".pem").toString(),
+                "security.certificate.file",
+                        directory.resolve("node-" + node + ".pem").toString(),
                 "security.ca.file", directory.resolve("ca.pem").toString(),
                 "http.listener", httpAddress(node)));
         if (Addresses.VOTERS.contains(node)) {
@@ -57,8 +58,9 @@ final class Operator {
 
     boolean isGateOpen(int node) {
         try {
-            var request = (HttpURLConnection)
-                    URI.create("http://" + httpAddress(node) + "/rolloutz").toURL().openConnection();
+            var request = (HttpURLConnection) URI.create("http://" + httpAddress(node) + "/rolloutz")
+                    .toURL()
+                    .openConnection();
             return request.getResponseCode() == HttpURLConnection.HTTP_OK;
         } catch (IOException notListening) {
             return false;

@@ -36,12 +36,18 @@ class MusterLockTest {
     private static Map<String, String> keys(int node, String listener) {
         try {
             return Map.of(
-                    "cluster.name", "lock-test",
-                    "node.id", Integer.toString(node),
-                    "log.dir", Files.createTempDirectory(Path.of("target"), "lock-test").toString(),
-                    "listener", listener,
-                    "controller.quorum.bootstrap.servers", BOOTSTRAP,
-                    "controller.quorum.voters", "1@" + VOTER);
+                    "cluster.name",
+                    "lock-test",
+                    "node.id",
+                    Integer.toString(node),
+                    "log.dir",
+                    Files.createTempDirectory(Path.of("target"), "lock-test").toString(),
+                    "listener",
+                    listener,
+                    "controller.quorum.bootstrap.servers",
+                    BOOTSTRAP,
+                    "controller.quorum.voters",
+                    "1@" + VOTER);
         } catch (IOException e) {
             throw new AssertionError(e);
         }

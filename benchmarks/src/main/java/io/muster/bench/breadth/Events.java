@@ -79,8 +79,7 @@ record Events(LocalMembers cluster, Timings timings) {
                 ofEach("deletion", admin::deleteResource, 0);
                 ofEach("creation", name -> admin.ensureResource("new-" + name, cluster.spec()), cluster.size);
             }
-            case JOBS ->
-                event("`muster jobs run`", () -> Commands.run(cluster, "jobs run " + cluster.names.get(0)));
+            case JOBS -> event("`muster jobs run`", () -> Commands.run(cluster, "jobs run " + cluster.names.get(0)));
             case ELECTIONS ->
                 event("a member leaves all elections", () -> {
                     cluster.member(1).candidacies().forEach(Candidacy::close);

@@ -1,26 +1,23 @@
 package io.muster.bench.breadth;
 
-import java.util.stream.LongStream;
-import java.util.concurrent.locks.LockSupport;
-import java.util.concurrent.TimeUnit;
-import java.lang.management.ThreadMXBean;
-import java.lang.management.ManagementFactory;
-import io.muster.client.Answers;
-import io.muster.rpc.v1.DescribeBalanceRequest;
-import io.muster.rpc.v1.DescribeBalanceReply;
-import io.muster.rpc.v1.ListBrokersRequest;
 import io.muster.Candidacy;
 import io.muster.Muster;
 import io.muster.Workloads;
 import io.muster.agent.Ownership;
 import io.muster.agent.Workload;
+import io.muster.client.Answers;
 import io.muster.client.MusterAdmin;
 import io.muster.client.ResourceSpec;
 import io.muster.config.ports.ClusterLayout;
 import io.muster.config.ports.FreePorts;
 import io.muster.metadata.storage.FileTree;
 import io.muster.routes.Routes;
+import io.muster.rpc.v1.DescribeBalanceReply;
+import io.muster.rpc.v1.DescribeBalanceRequest;
+import io.muster.rpc.v1.ListBrokersRequest;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,7 +32,10 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.stream.LongStream;
 
 /** Three voters and one further broker in this JVM, with the work of one shape. Member 1 stays to the end. Not thread-safe. */
 final class LocalMembers implements AutoCloseable {
@@ -200,7 +200,8 @@ final class LocalMembers implements AutoCloseable {
     }
 
     private boolean isBalanced() {
-        DescribeBalanceReply balance = Answers.await(admin().describeBalance(DescribeBalanceRequest.getDefaultInstance()));
+        DescribeBalanceReply balance =
+                Answers.await(admin().describeBalance(DescribeBalanceRequest.getDefaultInstance()));
         return balance.getMoving() == 0 && balance.getNextChanges() == 0;
     }
 

@@ -1,6 +1,5 @@
 package io.muster.agent.work;
 
-import io.muster.agent.core.port.ElectionEntries;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -16,6 +15,7 @@ import io.muster.agent.core.lease.TestLeases;
 import io.muster.agent.core.port.Callback;
 import io.muster.agent.core.port.CallbackKind;
 import io.muster.agent.core.port.DropPermit;
+import io.muster.agent.core.port.ElectionEntries;
 import io.muster.agent.core.port.PreparationHandle;
 import io.muster.agent.core.readyset.ViewDelivery;
 import java.io.IOException;

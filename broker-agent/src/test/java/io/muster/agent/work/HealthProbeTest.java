@@ -1,11 +1,11 @@
 package io.muster.agent.work;
 
-import io.muster.agent.core.port.ElectionEntries;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.muster.agent.Ownership;
 import io.muster.agent.Workload;
+import io.muster.agent.core.port.ElectionEntries;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
@@ -17,18 +17,20 @@ class HealthProbeTest {
 
     private HealthProbe probe(Supplier<String> answer) {
         return new HealthProbe(
-                new Application(new Workload() {
-                    @Override
-                    public void lead(Ownership ownership) {}
+                new Application(
+                        new Workload() {
+                            @Override
+                            public void lead(Ownership ownership) {}
 
-                    @Override
-                    public void release(Ownership ownership, Duration timeLeft) {}
+                            @Override
+                            public void release(Ownership ownership, Duration timeLeft) {}
 
-                    @Override
-                    public String unhealthyReason() {
-                        return answer.get();
-                    }
-                }, new ElectionEntries()),
+                            @Override
+                            public String unhealthyReason() {
+                                return answer.get();
+                            }
+                        },
+                        new ElectionEntries()),
                 clock::get);
     }
 

@@ -222,7 +222,8 @@ class ArchitectureTest {
             .whereLayer("rollout")
             .mayOnlyAccessLayers("base", "lease", "readyset", "port", "replica")
             .whereLayer("report")
-            .mayOnlyAccessLayers("base", "lease", "readyset", "port", "session", "replica", "call", "handover", "rollout")
+            .mayOnlyAccessLayers(
+                    "base", "lease", "readyset", "port", "session", "replica", "call", "handover", "rollout")
             .ensureAllClassesAreContainedInArchitectureIgnoring(resideOutsideOfPackage("io.muster.agent.core.."));
 
     /** The plans combine the other parts, and an election needs neither balancer. */

@@ -1,7 +1,7 @@
 package io.muster.controller.decide.resource;
 
-import io.muster.error.MusterException;
 import io.muster.error.ErrorCode;
+import io.muster.error.MusterException;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
 import java.util.Optional;
@@ -19,7 +19,8 @@ public final class JoiningBrokers {
     /** Why declared resources must wait: a broker is still fenced, and none has been here for {@link #WAIT_MS}. Lost brokers do not count. */
     public static Optional<MusterException> refusal(MetadataImage image, long clockMs) {
         if (image.brokerStream()
-                .anyMatch(broker -> isPresent(broker) && clockMs - broker.absence().seenMs() >= WAIT_MS)) {
+                .anyMatch(broker ->
+                        isPresent(broker) && clockMs - broker.absence().seenMs() >= WAIT_MS)) {
             return Optional.empty();
         }
         return image.brokerStream()

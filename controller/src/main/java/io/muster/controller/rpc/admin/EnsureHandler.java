@@ -1,11 +1,11 @@
 package io.muster.controller.rpc.admin;
 
-import io.muster.controller.decide.resource.JoiningBrokers;
 import io.grpc.stub.StreamObserver;
 import io.muster.client.transport.MessageLimits;
 import io.muster.controller.decide.request.AdminChange;
 import io.muster.controller.decide.resource.BrokerShortage;
 import io.muster.controller.decide.resource.CreateResource;
+import io.muster.controller.decide.resource.JoiningBrokers;
 import io.muster.controller.rpc.Replies;
 import io.muster.controller.runtime.ControllerRuntime;
 import io.muster.controller.submit.Errors;

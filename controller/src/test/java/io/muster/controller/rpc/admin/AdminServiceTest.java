@@ -1,8 +1,5 @@
 package io.muster.controller.rpc.admin;
 
-import io.muster.controller.Rig;
-import io.muster.controller.decide.membership.UnfenceBroker;
-import io.muster.controller.decide.membership.RegisterBroker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -12,6 +9,9 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.muster.client.transport.ErrorStatus;
 import io.muster.config.ClusterKeys;
+import io.muster.controller.Rig;
+import io.muster.controller.decide.membership.RegisterBroker;
+import io.muster.controller.decide.membership.UnfenceBroker;
 import io.muster.controller.decide.operation.AdvanceOperations;
 import io.muster.controller.rpc.LocalVoter;
 import io.muster.controller.rpc.RpcLimits;
@@ -322,7 +322,8 @@ class AdminServiceTest {
         assertThat(ensure("orders").getBrokerShortage()).isTrue();
         assertThat(ensure("old").hasResource()).isTrue();
 
-        voter.on(() -> voter.rig.ask(new UnfenceBroker(3, voter.rig.brokerState(3).epoch(), "test")));
+        voter.on(() ->
+                voter.rig.ask(new UnfenceBroker(3, voter.rig.brokerState(3).epoch(), "test")));
         assertThat(ensure("orders").hasResource()).isTrue();
         assertThat(voter.rig.log.image().work(3).leaders()).isPositive();
     }

@@ -2,9 +2,9 @@ package io.muster.testkit.sim.rounds;
 
 import io.muster.config.BrokerKeys;
 import io.muster.config.ControllerKeys;
-import io.muster.controller.placement.Dormancy;
-import io.muster.controller.placement.RecentFailures;
-import io.muster.controller.placement.Rollout;
+import io.muster.controller.placement.election.Dormancy;
+import io.muster.controller.placement.rules.RecentFailures;
+import io.muster.controller.placement.rules.Rollout;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
