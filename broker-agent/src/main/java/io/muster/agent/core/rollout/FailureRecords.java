@@ -32,7 +32,7 @@ public final class FailureRecords {
     private final int me;
     private final HandledResources workload;
 
-    /** By resource id, the oldest first. */
+    /** By resource id. Those never served are in the order of their first failed leadership, in which the controller retries them. */
     private final Map<Long, FailureRecord> records = new LinkedHashMap<>();
 
     private final Set<Long> served = new HashSet<>();
@@ -69,8 +69,12 @@ public final class FailureRecords {
             return;
         }
         FailureRecord record = of(partition);
-        if (!record.isNeverServed() && !makeRoom()) {
-            return;
+        if (!record.isNeverServed()) {
+            if (!makeRoom()) {
+                return;
+            }
+            records.remove(partition.resourceId());
+            records.put(partition.resourceId(), record);
         }
         Stage before = record.stage();
         record.leadFailed(replica, reason, isTimeout, nowNs);
