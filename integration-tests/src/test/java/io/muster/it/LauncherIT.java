@@ -39,6 +39,23 @@ class LauncherIT {
     }
 
     @Test
+    void theCommandsThatRunAProgramOfTheUserLeaveItsClassPathAlone() throws Exception {
+        String printed = Script.run(dir, """
+                mkdir -p jdk/bin && echo 'JAVA_VERSION="17"' >jdk/release
+                printf '#!/bin/sh\\necho "inherits ${CLASSPATH-nothing}"\\n' >jdk/bin/java && chmod +x jdk/bin/java
+                (
+                  export JAVA_HOME=$PWD/jdk MUSTER_CDS=off
+                  CLASSPATH=app.jar muster restart run --exec true
+                  unset CLASSPATH
+                  muster torment --command true
+                )
+                muster restart run --help
+                """);
+
+        assertThat(Script.found("(?m)^inherits (.*)", printed)).containsExactly("app.jar", "nothing");
+    }
+
+    @Test
     void theVersionNamesTheCommitIfTheSourceTreeHasOne() throws Exception {
         Path git = Path.of("../.git").toAbsolutePath();
         String release = Distribution.home().getFileName().toString().replace("muster-", "muster ");
