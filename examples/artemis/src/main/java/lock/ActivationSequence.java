@@ -40,8 +40,8 @@ record ActivationSequence(String id, MusterLockManager manager) implements Mutab
         try {
             await(ownership.saveCheckpoint(Long.toString(value).getBytes(UTF_8)));
         } catch (UnavailableStateException e) {
-            lock.abandon(); // the backup may still count as current, and Artemis would acknowledge without it until
-            // it has stopped
+            // The backup may still count as current, and Artemis would acknowledge without it until it has stopped.
+            lock.abandon();
             throw e;
         }
     }

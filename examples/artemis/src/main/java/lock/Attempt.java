@@ -115,9 +115,7 @@ final class Attempt {
         Semaphore changes = new Semaphore(0);
         RoutesWatch watch = muster.watch(change -> changes.release());
         try {
-            while (muster.leaderOf(candidacy.name(), 0)
-                    .filter(owner -> owner.epoch() == epoch)
-                    .isPresent()) {
+            while (muster.leaderOf(candidacy.name(), 0).map(Leader::epoch).orElse(-1L) == epoch) {
                 if (!changes.tryAcquire(deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS)) {
                     return;
                 }
