@@ -3,7 +3,7 @@ package io.muster.controller.metrics;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.muster.controller.placement.election.Dormancy;
+import io.muster.controller.placement.election.DormantSlots;
 import io.muster.controller.runtime.ControllerRuntime;
 import io.muster.log.v1.BrokerState;
 import io.muster.metadata.image.MetadataImage;
@@ -73,13 +73,13 @@ record PolledMeters(MeterRegistry registry, ControllerRuntime controller) {
                 i -> Math.max(
                         0,
                         i.sets().leaderlessCount()
-                                - Dormancy.restingCount(i)
+                                - new DormantSlots(i).restingCount()
                                 - observed.of(i).getWaiting()));
         partitions("waiting", i -> observed.of(i).getWaiting());
-        partitions("paused", Dormancy::restingCount);
+        partitions("paused", i -> new DormantSlots(i).restingCount());
         partitions("unsettled", i -> i.sets().unsettledCount());
         partitions("not_preferred", i -> i.sets().notPreferredCount());
-        partitions("not_ready", Dormancy::notReadyCount);
+        partitions("not_ready", i -> new DormantSlots(i).notReadyCount());
         partitions(
                 "unserved", i -> observed.of(i).getUnserved() - observed.of(i).getWaiting());
         partitions("unknown", i -> observed.of(i).getUnknown());

@@ -18,26 +18,12 @@ public final class Dormancy {
 
     /** By the name of their resource. */
     public static List<PartitionState> partitions(MetadataImage image) {
-        return unsorted(image)
+        return image.sets()
+                .maybeDormant()
+                .mapToObj(image::partitionAt)
+                .filter(state -> isDormant(image, state))
                 .sorted(Comparator.comparing(state -> state.resource().name()))
                 .toList();
-    }
-
-    private static Stream<PartitionState> unsorted(MetadataImage image) {
-        return image.sets().maybeDormant().mapToObj(image::partitionAt).filter(state -> isDormant(image, state));
-    }
-
-    /** The partitions that are meant to have no leader: the dormant ones, and those of paused resources. */
-    public static int restingCount(MetadataImage image) {
-        return image.pausedLeaderlessCount() + (int) unsorted(image).count();
-    }
-
-    /** The partitions that lack a ready replica, without the dormant ones. */
-    public static int notReadyCount(MetadataImage image) {
-        return image.sets().notReadyCount()
-                - (int) unsorted(image)
-                        .filter(state -> image.sets().isNotReady(state.slot()))
-                        .count();
     }
 
     public static boolean isDormant(MetadataImage image, PartitionState state) {

@@ -8,7 +8,7 @@ import io.muster.controller.duties.DutySettings;
 import io.muster.controller.explain.BlockedPartitions;
 import io.muster.controller.forecast.Forecast;
 import io.muster.controller.observed.Observation;
-import io.muster.controller.placement.election.Dormancy;
+import io.muster.controller.placement.election.DormantSlots;
 import io.muster.controller.rpc.View;
 import io.muster.controller.runtime.ControllerRuntime;
 import io.muster.error.ErrorCode;
@@ -142,7 +142,7 @@ final class ClusterQueries {
                     .addAllWaiting(BlockedPartitions.describe(image, observation.recentFailures()))
                     .setMovesAtOnce(duties.limits().movesInFlightMax())
                     .setNotPreferred(image.sets().notPreferredCount())
-                    .setNotReady(Dormancy.notReadyCount(image))
+                    .setNotReady(new DormantSlots(image).notReadyCount())
                     .setNextChanges(changes)
                     .setOffset(image.nextOffset())
                     .build();

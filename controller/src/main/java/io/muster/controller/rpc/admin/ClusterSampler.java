@@ -1,5 +1,6 @@
 package io.muster.controller.rpc.admin;
 
+import io.muster.controller.placement.election.DormantSlots;
 import io.muster.controller.runtime.ControllerRuntime;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.ImageDelta.BrokerChange;
@@ -14,6 +15,7 @@ import io.muster.rpc.v1.TimelineSample;
 public final class ClusterSampler implements LogListener {
     private final long startMs;
     private final TimelineSample.Builder interval = TimelineSample.newBuilder();
+    private final DormantSlots dormant = new DormantSlots(MetadataImage.EMPTY);
     private long epoch;
 
     /** @param startMs batches from before this time are being replayed, and are not events */
@@ -26,7 +28,8 @@ public final class ClusterSampler implements LogListener {
         if (applied.batch().getTimestampMs() < startMs) {
             return;
         }
-        addPeaks(applied.after());
+        dormant.follow(applied);
+        addPeaks(dormant);
         for (BrokerChange change : applied.delta().brokers()) {
             Broker before = change.before();
             Broker after = change.after();
@@ -53,7 +56,7 @@ public final class ClusterSampler implements LogListener {
     public synchronized TimelineSample take(ControllerRuntime controller, boolean hasLeader) {
         int unserved = controller.unservedTime().takePeak();
         if (hasLeader) {
-            addPeaks(controller.image());
+            addPeaks(new DormantSlots(controller.image()));
             interval.setUnserved(Math.max(interval.getUnserved(), unserved));
             // A follower's count is an upper bound, which keeps the chart when the controller's samples are lost with
             // it.
@@ -71,9 +74,9 @@ public final class ClusterSampler implements LogListener {
         return sample;
     }
 
-    private void addPeaks(MetadataImage image) {
-        int unserved = PartitionProblems.count(image, Kind.LEADERLESS) + PartitionProblems.count(image, Kind.PARKED);
+    private void addPeaks(DormantSlots slots) {
+        int unserved = PartitionProblems.count(slots, Kind.LEADERLESS) + PartitionProblems.count(slots, Kind.PARKED);
         interval.setUnserved(Math.max(interval.getUnserved(), unserved))
-                .setMoving(Math.max(interval.getMoving(), PartitionProblems.count(image, Kind.UNSETTLED)));
+                .setMoving(Math.max(interval.getMoving(), PartitionProblems.count(slots, Kind.UNSETTLED)));
     }
 }

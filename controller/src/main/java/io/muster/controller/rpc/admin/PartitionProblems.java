@@ -3,6 +3,7 @@ package io.muster.controller.rpc.admin;
 import io.muster.controller.observed.Observation;
 import io.muster.controller.observed.ServiceHistory;
 import io.muster.controller.placement.election.Dormancy;
+import io.muster.controller.placement.election.DormantSlots;
 import io.muster.controller.rpc.View;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
@@ -32,18 +33,20 @@ final class PartitionProblems {
 
     private PartitionProblems() {}
 
-    static int count(MetadataImage image, Kind kind) {
+    /** In the image of {@code dormant}. */
+    static int count(DormantSlots dormant, Kind kind) {
+        MetadataImage image = dormant.image();
         return switch (kind) {
-            case LEADERLESS -> leaderless(image);
+            case LEADERLESS -> leaderless(image, dormant);
             case PARKED -> image.parkedCount();
             case UNSETTLED -> image.sets().unsettledCount();
             case BELOW_MIN_READY -> image.sets().belowMinReadyCount();
-            default -> Dormancy.notReadyCount(image);
+            default -> dormant.notReadyCount();
         };
     }
 
-    private static int leaderless(MetadataImage image) {
-        int count = image.sets().leaderlessCount() - Dormancy.restingCount(image);
+    private static int leaderless(MetadataImage image, DormantSlots dormant) {
+        int count = image.sets().leaderlessCount() - dormant.restingCount();
         for (Suspect suspect : image.suspects()) {
             count -= suspect.parked()
                             && !image.partitionAt(suspect.slot()).resource().isPaused()

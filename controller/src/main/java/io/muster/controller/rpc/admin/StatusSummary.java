@@ -12,6 +12,7 @@ import io.muster.controller.liveness.LivenessSettings;
 import io.muster.controller.observed.Observation;
 import io.muster.controller.observed.ServiceHistory;
 import io.muster.controller.placement.election.Dormancy;
+import io.muster.controller.placement.election.DormantSlots;
 import io.muster.controller.placement.rules.Candidacies;
 import io.muster.controller.rpc.View;
 import io.muster.controller.rpc.history.RecentChanges;
@@ -62,6 +63,7 @@ public final class StatusSummary implements LogListener {
     private final BrokerWeights weights = new BrokerWeights();
     private final Map<Kind, Long> sinceMs = new EnumMap<>(Kind.class);
     private final RecentUncleanElections uncleanElections = new RecentUncleanElections();
+    private final DormantSlots dormant = new DormantSlots(MetadataImage.EMPTY);
     private RecentChanges changes = new RecentChanges();
     private volatile long controllerSinceMs;
 
@@ -75,8 +77,9 @@ public final class StatusSummary implements LogListener {
     public synchronized void onApplied(Applied applied, long term) {
         changes.add(applied);
         uncleanElections.add(applied);
+        dormant.follow(applied);
         for (Kind kind : PartitionProblems.KINDS) {
-            if (PartitionProblems.count(applied.after(), kind) == 0) {
+            if (PartitionProblems.count(dormant, kind) == 0) {
                 sinceMs.remove(kind);
             } else {
                 sinceMs.putIfAbsent(kind, applied.after().timestampMs());
@@ -263,8 +266,9 @@ public final class StatusSummary implements LogListener {
             since = Map.copyOf(sinceMs);
         }
 
+        DormantSlots ofImage = new DormantSlots(image);
         for (Kind kind : PartitionProblems.KINDS) {
-            int count = PartitionProblems.count(image, kind);
+            int count = PartitionProblems.count(ofImage, kind);
             PartitionTrouble.Builder trouble =
                     status.addTroublesBuilder().setKind(kind).setCount(count);
             if (trouble.getCount() > 0) {

@@ -18,6 +18,7 @@ import io.muster.controller.decide.operation.StopCheck;
 import io.muster.controller.decide.suspicion.Parking;
 import io.muster.controller.decide.suspicion.ReportLeads;
 import io.muster.controller.placement.election.Dormancy;
+import io.muster.controller.placement.election.DormantSlots;
 import io.muster.controller.placement.rules.RecentFailures;
 import io.muster.controller.placement.rules.ReplicaId;
 import io.muster.controller.placement.rules.Rollout;
@@ -58,6 +59,16 @@ class CandidacyDecisionsTest {
 
     @BeforeEach
     void joinBrokers() {
+        DormantSlots followed = new DormantSlots(decider.image());
+        decider.onApplied(applied -> {
+            followed.follow(applied);
+            DormantSlots counted = new DormantSlots(applied.after());
+            assertThat(List.of(followed.restingCount(), followed.notReadyCount()))
+                    .as(
+                            "the dormant partitions after: %s",
+                            applied.batch().getCause().getSentence())
+                    .isEqualTo(List.of(counted.restingCount(), counted.notReadyCount()));
+        });
         IntStream.rangeClosed(1, 3).forEach(id -> join(id, "v1"));
     }
 

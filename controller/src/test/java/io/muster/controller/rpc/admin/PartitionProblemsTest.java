@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.resource.AlterResource;
 import io.muster.controller.decide.resource.CreateResource;
+import io.muster.controller.placement.election.DormantSlots;
 import io.muster.log.v1.StateKind;
 import io.muster.rpc.v1.AlterResourceRequest;
 import io.muster.rpc.v1.CreateResourceRequest;
@@ -29,12 +30,12 @@ class PartitionProblemsTest {
                 .setName("paused")
                 .setPaused(true)
                 .build()));
-        assertThat(PartitionProblems.count(decider.image(), PartitionTrouble.Kind.LEADERLESS))
+        assertThat(PartitionProblems.count(new DormantSlots(decider.image()), PartitionTrouble.Kind.LEADERLESS))
                 .as("while a paused partition is still led")
                 .isEqualTo(1);
         decider.balance();
         assertThat(decider.image().work(2).releasingCount()).isEqualTo(1);
-        assertThat(PartitionProblems.count(decider.image(), PartitionTrouble.Kind.LEADERLESS))
+        assertThat(PartitionProblems.count(new DormantSlots(decider.image()), PartitionTrouble.Kind.LEADERLESS))
                 .isEqualTo(1);
     }
 }
