@@ -131,6 +131,29 @@ class CandidacyDecisionsTest {
         decider.run(new StartOperation(operation.build()));
     }
 
+    /** Neither the entry nor the fence changes the partition, so the listener above must notice them by the broker. */
+    @Test
+    void aCandidateThatLacksARequiredTagEndsTheDormancyWhileItRuns() {
+        enter(1);
+        leave(1, NAME, 1);
+        decider.settle();
+        Resource resource = election().resource();
+        Record policy = Record.newBuilder()
+                .setResourcePolicy(
+                        resource.policy().toRecord(resource.id()).toBuilder().putRequiredTags("gpu", "yes"))
+                .build();
+        decider.run((image, context) ->
+                Decision.of(CauseKind.RESOURCE_CHANGE, Decision.CONTROLLER, "It needs a tag", List.of(policy)));
+        assertThat(new DormantSlots(decider.image()).restingCount()).isOne();
+
+        enter(2);
+        assertThat(election().leader()).isEqualTo(PartitionState.NONE);
+        assertThat(new DormantSlots(decider.image()).restingCount()).isZero();
+
+        decider.kill(2);
+        assertThat(new DormantSlots(decider.image()).restingCount()).isOne();
+    }
+
     /** Broker 1 owns {@link #MANY}, and the others wait for them. */
     private void enterMany() {
         IntStream.rangeClosed(1, 3).forEach(id -> MANY.forEach(name -> enter(id, name, 1)));
