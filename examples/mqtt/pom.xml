@@ -8,7 +8,7 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <muster.version>0.6.0-SNAPSHOT</muster.version>
+    <muster.version>0.6.0</muster.version>
   </properties>
 
   <dependencies>
