@@ -3,6 +3,7 @@ package io.muster.it;
 import io.muster.cli.Main;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -34,10 +35,9 @@ final class StallingVoter {
             return switch (this) {
                 case JOINT_CONFIGURATION -> oldPeers > 0;
                 case FINAL_CONFIGURATION -> entry.hasConfigurationEntry() && oldPeers == 0;
+                // Not getLogData(): the distribution relocates its return type.
                 case HISTORY_ENTRY ->
-                    entry.getStateMachineLogEntry()
-                            .getLogData()
-                            .toStringUtf8()
+                    new String(entry.toByteArray(), StandardCharsets.UTF_8)
                             .matches("(?s).*(joined|removed from) the quorum.*");
             };
         }
