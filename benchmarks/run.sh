@@ -56,7 +56,7 @@ observe() { # observe MAIN ARGS...
 }
 
 with_kafka_clients() { # with_kafka_clients MAIN ARGS...
-    "$java" "${observer[@]}" -Dfile.encoding=UTF-8 -cp "benchmarks/target/classes:$(<benchmarks/target/classpath.txt)" \
+    "$java" "${observer[@]}" -cp "benchmarks/target/classes:$(<benchmarks/target/classpath.txt)" \
         "io.muster.bench.kafka.$1" "${@:2}"
 }
 

@@ -16,19 +16,11 @@ jobs:
   gate:
     runs-on: ubuntu-24.04
     timeout-minutes: 45
-    strategy:
-      fail-fast: false
-      matrix:
-        java: [17, 25]
     steps:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: ${{ matrix.java }}
-          cache: maven
+      - uses: ./.github/actions/toolchain
       - name: Install the tools that the runner lacks
         run: |
           sudo bash -c 'source .ci/common.sh && install_tools promtool shellcheck'
@@ -38,7 +30,7 @@ jobs:
       - if: failure()
         uses: actions/upload-artifact@v5
         with:
-          name: reports-jdk-${{ matrix.java }}
+          name: reports-gate
           path: '**/target/*-reports'
 
   suites:

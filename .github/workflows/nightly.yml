@@ -20,10 +20,7 @@ jobs:
         with:
           fetch-depth: 0
           persist-credentials: false
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: 17
+      - uses: ./.github/actions/toolchain
       - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" .ci/soak
       - if: failure()
         uses: actions/upload-artifact@v5

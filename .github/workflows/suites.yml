@@ -44,10 +44,7 @@ jobs:
         with:
           fetch-depth: 0 # the upgrade tests build earlier releases
           persist-credentials: false
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: 17
+      - uses: ./.github/actions/toolchain
       - if: startsWith(matrix.suite, 'kube')
         uses: mamba-org/setup-micromamba@v2
       - name: Run the suite as root, for network namespaces and mounts

@@ -17,7 +17,7 @@
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-cluster-sharding_2.13</artifactId>
-      <version>1.7.0</version>
+      <version>1.7.1</version>
     </dependency>
   </dependencies>
 

@@ -6,11 +6,11 @@
   <version>1</version>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <muster.version>0.6.0</muster.version>
     <!-- The package ha implements interfaces that change between Flink's releases. -->
-    <flink.version>2.3.0</flink.version>
+    <flink.version>2.3.1</flink.version>
   </properties>
 
   <dependencies>
@@ -85,7 +85,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -121,7 +121,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-failsafe-plugin</artifactId>
-            <version>3.6.1</version>
+            <version>3.7.0</version>
             <executions>
               <execution>
                 <goals>

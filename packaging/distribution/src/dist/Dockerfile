@@ -1,5 +1,5 @@
 # An image of a node and the command line. In the unpacked archive: docker build -t muster .
-FROM eclipse-temurin:21-jre
+FROM eclipse-temurin:25-jre
 COPY bin /opt/muster/bin
 COPY conf /opt/muster/conf
 COPY lib /opt/muster/lib

@@ -3,7 +3,6 @@ package io.muster.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.it.GuestNode.Question;
-import io.muster.it.lab.Skip;
 import io.muster.rpc.v1.CreateResourceRequest;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,8 +17,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -130,10 +127,7 @@ class FootprintIT {
 
     @Test
     void withoutUnsafeTheEmbeddedJarServesAndStockRatisIsRefused() throws Exception {
-        Optional<Path> jdk = jdkThatCanDenyUnsafe();
-        Skip.unless(jdk.isPresent(), "there is no JDK 25 or later in /usr/lib/jvm");
         try (ProcessCluster cluster = guests(dir, 3, DENY_UNSAFE)) {
-            cluster.nodes().forEach(node -> node.setJavaHome(jdk.orElseThrow()));
             cluster.nodes().forEach(NodeProcess::start);
             NodeProcess stock = cluster.node(2);
             assertThat(stock.awaitExit(60)).isNotZero();
@@ -145,21 +139,6 @@ class FootprintIT {
             cluster.create("orders", 6, 2);
             cluster.awaitAllLedBy(1, 2, 3);
         }
-    }
-
-    private static Optional<Path> jdkThatCanDenyUnsafe() throws IOException {
-        Path installed = Path.of("/usr/lib/jvm");
-        try (Stream<Path> others = Files.isDirectory(installed) ? Files.list(installed) : Stream.empty()) {
-            for (Path home : Stream.concat(Stream.of(Path.of(System.getProperty("java.home"))), others)
-                    .toList()) {
-                Path release = home.resolve("release");
-                if (Files.exists(release)
-                        && Files.readString(release).matches("(?s).*JAVA_VERSION=\"(2[5-9]|[3-9]\\d).*")) {
-                    return Optional.of(home);
-                }
-            }
-        }
-        return Optional.empty();
     }
 
     private static ProcessCluster guests(Path root, int voters, String flags) {

@@ -41,7 +41,7 @@ class LauncherIT {
     @Test
     void theCommandsThatRunAProgramOfTheUserLeaveItsClassPathAlone() throws Exception {
         String printed = Script.run(dir, """
-                mkdir -p jdk/bin && echo 'JAVA_VERSION="17"' >jdk/release
+                mkdir -p jdk/bin && echo 'JAVA_VERSION="25"' >jdk/release
                 printf '#!/bin/sh\\necho "inherits ${CLASSPATH-nothing}"\\n' >jdk/bin/java && chmod +x jdk/bin/java
                 (
                   export JAVA_HOME=$PWD/jdk MUSTER_CDS=off
@@ -53,6 +53,19 @@ class LauncherIT {
                 """);
 
         assertThat(Script.found("(?m)^inherits (.*)", printed)).containsExactly("app.jar", "nothing");
+    }
+
+    @Test
+    void anOlderJdkIsRefusedBeforeItStarts() throws Exception {
+        String printed = Script.run(dir, """
+                mkdir -p jdk/bin && echo 'JAVA_VERSION="21.0.8"' >jdk/release
+                printf '#!/bin/sh\\necho started\\n' >jdk/bin/java && chmod +x jdk/bin/java
+                JAVA_HOME=$PWD/jdk muster --version 2>&1 || echo "exit $?"
+                """);
+
+        assertThat(printed)
+                .contains("is version 21.0.8, but JDK 25 or newer is required", "exit 1")
+                .doesNotContain("started");
     }
 
     @Test

@@ -29,7 +29,6 @@ final class NodeProcess extends ManagedProcess {
     private Map<String, String> environment = Map.of();
     private Path home = Distribution.home();
     private @Nullable Class<?> hostProgram;
-    private @Nullable Path javaHome;
     private Artifact artifact = Artifact.DISTRIBUTION;
 
     NodeProcess(int id, Path dir, Path config, NodeHosts hosts, int rpcPort, int httpPort, List<String> nodeArgs) {
@@ -93,11 +92,6 @@ final class NodeProcess extends ManagedProcess {
         artifact = libraries;
     }
 
-    /** The JDK of a host program. */
-    void setJavaHome(Path jdk) {
-        javaHome = jdk;
-    }
-
     @Override
     public void start() {
         start(new String[0]);
@@ -129,9 +123,6 @@ final class NodeProcess extends ManagedProcess {
     /** Likewise for any program. */
     void startProgram(String classPath, String mainClass, String... extra) {
         List<String> command = javaCommand(classPath);
-        if (javaHome != null) {
-            command.set(0, javaHome.resolve("bin/java").toString());
-        }
         command.addAll(List.of(mainClass, config.toString()));
         command.addAll(nodeArgs);
         command.addAll(List.of(extra));

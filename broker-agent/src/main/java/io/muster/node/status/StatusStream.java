@@ -34,9 +34,6 @@ final class StatusStream implements AutoCloseable {
     private static final long EMBED_TIMEOUT_MS = 200;
     private static final long WARM_UP_DELAY_S = 10;
 
-    /** Protobuf's JSON printer uses reflection, and JDK 17 generates a class for each accessor at its 16th call. */
-    private static final int WARM_UP_ROUNDS = 20;
-
     private final MusterAdmin admin;
     private final String head;
     private final BooleanSupplier knowsController;
@@ -91,9 +88,7 @@ final class StatusStream implements AutoCloseable {
     }
 
     private void warmUp(ClusterStatus cluster) {
-        for (int i = 0; i < WARM_UP_ROUNDS; i++) {
-            embed(StatusWatch.withoutNodes(cluster));
-        }
+        embed(StatusWatch.withoutNodes(cluster));
     }
 
     /** The status to embed in the page. If the controller is slow or unknown, the page goes without and waits for the stream. */

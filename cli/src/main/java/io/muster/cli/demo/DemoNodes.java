@@ -41,15 +41,13 @@ final class DemoNodes {
         if (!Files.isExecutable(java)) {
             throw new MusterException(
                     ErrorCode.FAILED_PRECONDITION,
-                    "There is no " + java + " to run the nodes with: set JAVA_HOME to a JDK 17 or newer.");
+                    "There is no " + java + " to run the nodes with: set JAVA_HOME to a JDK 25 or newer.");
         }
         List<String> command = new ArrayList<>(within);
         command.addAll(List.of(java.toString(), "-Xms64m", "-Xmx" + (settings.nodes() > 5 ? 192 : 320) + "m"));
         // several nodes share this machine, so a small heap and a quick start matter more than peak speed
         command.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:+ExitOnOutOfMemoryError"));
-        if (Runtime.version().feature() >= 24) {
-            command.addAll(List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"));
-        }
+        command.addAll(List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"));
         String home = System.getProperty("muster.home");
         if (home != null) {
             Path conf = Path.of(home, "conf");
