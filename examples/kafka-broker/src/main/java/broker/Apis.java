@@ -75,17 +75,16 @@ final class Apis {
             return Optional.of(serialize(header, versions(Errors.UNSUPPORTED_VERSION), (short) 0));
         }
         AbstractRequest request = AbstractRequest.parseRequest(api, version, new ByteBufferAccessor(bytes)).request;
-        ApiMessage response =
-                switch (api) {
-                    case METADATA -> cluster().topics().describe((MetadataRequest) request);
-                    case CREATE_TOPICS -> cluster().creation().create((CreateTopicsRequest) request);
-                    case INIT_PRODUCER_ID -> producerId((InitProducerIdRequest) request);
-                    case PRODUCE -> produce.handle((ProduceRequest) request);
-                    case LIST_OFFSETS -> consume.listOffsets((ListOffsetsRequest) request);
-                    case FETCH -> consume.fetch((FetchRequest) request);
-                    case FIND_COORDINATOR -> noCoordinator();
-                    default -> versions(Errors.NONE);
-                };
+        ApiMessage response = switch (api) {
+            case METADATA -> cluster().topics().describe((MetadataRequest) request);
+            case CREATE_TOPICS -> cluster().creation().create((CreateTopicsRequest) request);
+            case INIT_PRODUCER_ID -> producerId((InitProducerIdRequest) request);
+            case PRODUCE -> produce.handle((ProduceRequest) request);
+            case LIST_OFFSETS -> consume.listOffsets((ListOffsetsRequest) request);
+            case FETCH -> consume.fetch((FetchRequest) request);
+            case FIND_COORDINATOR -> noCoordinator();
+            default -> versions(Errors.NONE);
+        };
         if (request instanceof ProduceRequest write && write.acks() == 0) {
             if (Produce.hasError((ProduceResponseData) response)) {
                 throw new IOException("only a disconnect makes this producer refresh its metadata");

@@ -280,12 +280,11 @@ final class Nemesis {
     }
 
     private NodeProcess victim(FaultKind kind, Random random) {
-        List<NodeProcess> candidates =
-                switch (kind) {
-                    case COPY_DIRECTORY -> nodes.subList(cluster.voters().size(), nodes.size());
-                    case PUT_BACK, LOST_DISK, DIFFERING_SETTINGS -> voterChanges.voters();
-                    default -> nodes;
-                };
+        List<NodeProcess> candidates = switch (kind) {
+            case COPY_DIRECTORY -> nodes.subList(cluster.voters().size(), nodes.size());
+            case PUT_BACK, LOST_DISK, DIFFERING_SETTINGS -> voterChanges.voters();
+            default -> nodes;
+        };
         return candidates.get(random.nextInt(candidates.size()));
     }
 

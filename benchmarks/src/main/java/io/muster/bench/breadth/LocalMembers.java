@@ -93,23 +93,22 @@ final class LocalMembers implements AutoCloseable {
                 .shutdownHook(false);
         Recording workload = new Recording(ConcurrentHashMap.newKeySet());
         List<Candidacy> candidacies = new ArrayList<>();
-        Muster muster =
-                switch (shape) {
-                    case RESOURCES, PARTITIONS -> {
-                        names.forEach(name -> builder.resource(name, spec()));
-                        yield builder.handlesAll().join(workload);
-                    }
-                    case JOBS -> {
-                        names.forEach(name -> builder.singleton(
-                                name, Workloads.periodic(scheduler, Duration.ofHours(1), ownership -> {})));
-                        yield builder.join();
-                    }
-                    case ELECTIONS -> {
-                        Muster joined = builder.join();
-                        names.forEach(name -> candidacies.add(joined.enter(name, workload)));
-                        yield joined;
-                    }
-                };
+        Muster muster = switch (shape) {
+            case RESOURCES, PARTITIONS -> {
+                names.forEach(name -> builder.resource(name, spec()));
+                yield builder.handlesAll().join(workload);
+            }
+            case JOBS -> {
+                names.forEach(name ->
+                        builder.singleton(name, Workloads.periodic(scheduler, Duration.ofHours(1), ownership -> {})));
+                yield builder.join();
+            }
+            case ELECTIONS -> {
+                Muster joined = builder.join();
+                names.forEach(name -> candidacies.add(joined.enter(name, workload)));
+                yield joined;
+            }
+        };
         members.put(id, new Member(muster, httpPort, workload.owned(), candidacies));
     }
 

@@ -33,14 +33,13 @@ final class CallOutcomes {
 
     /** @param failure null if the call has succeeded or was cancelled */
     void returned(LocalReplica replica, Callback call, @Nullable Throwable failure, long nowNs) {
-        boolean isRetried =
-                switch (call.kind()) {
-                    case PREPARE, LEAD -> true;
-                    case REPLICAS_CHANGED ->
-                        !replica.target().leads()
-                                && (failure != null || !replica.attempts().isBackingOff(nowNs));
-                    case BEFORE_RELEASE, RELEASE, DROP, PROPERTIES_CHANGED -> false;
-                };
+        boolean isRetried = switch (call.kind()) {
+            case PREPARE, LEAD -> true;
+            case REPLICAS_CHANGED ->
+                !replica.target().leads()
+                        && (failure != null || !replica.attempts().isBackingOff(nowNs));
+            case BEFORE_RELEASE, RELEASE, DROP, PROPERTIES_CHANGED -> false;
+        };
         if (isRetried && !replica.hasFailed()) {
             repeatIfFailed(replica, call.kind(), failure, nowNs);
         } else {

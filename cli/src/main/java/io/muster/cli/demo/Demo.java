@@ -275,12 +275,11 @@ final class Demo {
                                 .orElse(0)
                         + 1,
                 view.controllerEpoch());
-        String action =
-                switch (settings.fault()) {
-                    case kill, restart -> "kill -9 of";
-                    case pause -> "kill -STOP of";
-                    case partition -> "Disconnecting";
-                };
+        String action = switch (settings.fault()) {
+            case kill, restart -> "kill -9 of";
+            case pause -> "kill -STOP of";
+            case partition -> "Disconnecting";
+        };
         narrator.say(action + " node " + victim.id() + (victim.id() == before ? ", the controller," : ",")
                 + " which leads " + failover.led() + " partitions");
         long refusedBefore = sink.refusals(victim.id());
@@ -347,12 +346,11 @@ final class Demo {
         int after = view.controller();
         narrator.say(
                 "Node " + victim.id() + " rejoined and leads partitions after " + (rejoinedMs - restartedMs) + " ms");
-        Long refused =
-                switch (settings.fault()) {
-                    case kill, restart -> null;
-                    case pause -> sink.refusals(victim.id()) - refusedAsleep;
-                    case partition -> refusedMeanwhile;
-                };
+        Long refused = switch (settings.fault()) {
+            case kill, restart -> null;
+            case pause -> sink.refusals(victim.id()) - refusedAsleep;
+            case partition -> refusedMeanwhile;
+        };
         DemoReport report = new DemoReport(
                 settings,
                 victim.id(),

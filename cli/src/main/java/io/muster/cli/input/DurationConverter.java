@@ -23,14 +23,13 @@ public final class DurationConverter implements ITypeConverter<Duration> {
         if (amount == 0) {
             throw new TypeConversionException("'" + value + "' is zero: write 10s, 500ms, 2m or plain seconds");
         }
-        Duration duration =
-                switch (m.group(2)) {
-                    case "ms" -> Duration.ofMillis(amount);
-                    case "m" -> Duration.ofMinutes(amount);
-                    case "h" -> Duration.ofHours(amount);
-                    case "d" -> Duration.ofDays(amount);
-                    default -> Duration.ofSeconds(amount);
-                };
+        Duration duration = switch (m.group(2)) {
+            case "ms" -> Duration.ofMillis(amount);
+            case "m" -> Duration.ofMinutes(amount);
+            case "h" -> Duration.ofHours(amount);
+            case "d" -> Duration.ofDays(amount);
+            default -> Duration.ofSeconds(amount);
+        };
         if (duration.compareTo(MAX) > 0) {
             throw new TypeConversionException("'" + value
                     + "' is too long: write 10s, 500ms, 2m or plain seconds, at most " + MAX.toDays() + "d");

@@ -147,12 +147,11 @@ public final class TormentCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         ResourceSpec stateless = ResourceSpec.of(partitions, replicas);
-        ResourceSpec work =
-                switch (state) {
-                    case none -> stateless;
-                    case durable -> stateless.durable();
-                    case replicated -> stateless.replicated(Resource.defaultMinReady(replicas));
-                };
+        ResourceSpec work = switch (state) {
+            case none -> stateless;
+            case durable -> stateless.durable();
+            case replicated -> stateless.replicated(Resource.defaultMinReady(replicas));
+        };
         boolean isFenced = ownership == ResourcesCommand.Ownership.fenced;
         TormentSettings torment = new TormentSettings(
                 command,

@@ -37,13 +37,12 @@ import picocli.CommandLine.TypeConversionException;
 public final class SettingsCommand extends GroupCommand {
     /** "default", "file" or "cluster"; with a note if the cluster has a value that the controller ignores. */
     private static String source(SettingInfo setting) {
-        String source =
-                switch (setting.getSource()) {
-                    case SETTING_DEFAULT -> "default";
-                    case SETTING_FILE -> "file";
-                    case SETTING_CLUSTER -> "cluster";
-                    case SETTING_SOURCE_UNSPECIFIED, UNRECOGNIZED -> "";
-                };
+        String source = switch (setting.getSource()) {
+            case SETTING_DEFAULT -> "default";
+            case SETTING_FILE -> "file";
+            case SETTING_CLUSTER -> "cluster";
+            case SETTING_SOURCE_UNSPECIFIED, UNRECOGNIZED -> "";
+        };
         return setting.getIgnored() ? source + " (the cluster's value is ignored)" : source;
     }
 

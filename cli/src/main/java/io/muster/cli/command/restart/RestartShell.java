@@ -43,12 +43,11 @@ final class RestartShell implements BrokerRestarter {
     /** The command for one broker. */
     String commandFor(BrokerInfo broker) {
         return PLACE.matcher(template).replaceAll(place -> {
-            String value =
-                    switch (place.group(1)) {
-                        case "id" -> String.valueOf(broker.getId());
-                        case "host" -> RestartTable.host(broker);
-                        default -> broker.getRack();
-                    };
+            String value = switch (place.group(1)) {
+                case "id" -> String.valueOf(broker.getId());
+                case "host" -> RestartTable.host(broker);
+                default -> broker.getRack();
+            };
             if (!PLAIN.matcher(value).matches()) {
                 throw new MusterException(
                         ErrorCode.INVALID_ARGUMENT,

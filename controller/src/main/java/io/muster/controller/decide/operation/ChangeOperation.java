@@ -30,16 +30,14 @@ public record ChangeOperation(ChangeOperationRequest request) implements AdminCo
                 .find(id)
                 .orElseThrow(() -> new MusterException(
                         ErrorCode.NOT_FOUND, "There is no operation " + id + "; 'muster operations list' shows all."));
-        OperationState state =
-                switch (request.getAction()) {
-                    case PAUSE -> OperationState.PAUSED;
-                    case RESUME -> OperationState.RUNNING;
-                    case CANCEL -> OperationState.CANCELLED;
-                    case OPERATION_ACTION_UNSPECIFIED, UNRECOGNIZED ->
-                        throw new MusterException(
-                                ErrorCode.INVALID_ARGUMENT,
-                                "The request specifies no action for operation " + id + ".");
-                };
+        OperationState state = switch (request.getAction()) {
+            case PAUSE -> OperationState.PAUSED;
+            case RESUME -> OperationState.RUNNING;
+            case CANCEL -> OperationState.CANCELLED;
+            case OPERATION_ACTION_UNSPECIFIED, UNRECOGNIZED ->
+                throw new MusterException(
+                        ErrorCode.INVALID_ARGUMENT, "The request specifies no action for operation " + id + ".");
+        };
         if (request.getOptions().getByBroker() && !old.getByBroker()) {
             throw new MusterException(
                     ErrorCode.PERMISSION_DENIED,

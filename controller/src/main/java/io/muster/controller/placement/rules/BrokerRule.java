@@ -30,14 +30,13 @@ enum BrokerRule implements PlacementRule {
     USE {
         @Override
         public Answer answer(Question question, BrokerStanding standing) {
-            boolean yes =
-                    switch (standing.use()) {
-                        case OPEN -> true;
-                        case CORDONED, MAINTENANCE ->
-                            question == Question.LEAD_AS_LAST_RESORT
-                                    || (question == Question.HAVE_SHARE && standing.hasPlace());
-                        case LEAVING -> question == Question.LEAD_AS_LAST_RESORT || question == Question.GIVE;
-                    };
+            boolean yes = switch (standing.use()) {
+                case OPEN -> true;
+                case CORDONED, MAINTENANCE ->
+                    question == Question.LEAD_AS_LAST_RESORT
+                            || (question == Question.HAVE_SHARE && standing.hasPlace());
+                case LEAVING -> question == Question.LEAD_AS_LAST_RESORT || question == Question.GIVE;
+            };
             return yes ? Answer.YES : Answer.NOT_YET;
         }
 

@@ -73,18 +73,16 @@ final class PartitionProblems {
 
     static List<PartitionInfo> examples(Observation observation, Kind kind) {
         MetadataImage image = observation.image();
-        Stream<PartitionState> found =
-                switch (kind) {
-                    case LEADERLESS ->
-                        at(image, image.sets().leaderless())
-                                .filter(state -> image.mayBeLed(state)
-                                        && !state.isHandingOver()
-                                        && !Dormancy.isDormant(image, state));
-                    case PARKED -> at(image, image.sets().leaderless()).filter(state -> image.isParked(state.slot()));
-                    case UNSETTLED -> at(image, image.sets().unsettled());
-                    case BELOW_MIN_READY -> at(image, image.sets().belowMinReady());
-                    default -> at(image, image.sets().notReady()).filter(state -> !Dormancy.isDormant(image, state));
-                };
+        Stream<PartitionState> found = switch (kind) {
+            case LEADERLESS ->
+                at(image, image.sets().leaderless())
+                        .filter(state ->
+                                image.mayBeLed(state) && !state.isHandingOver() && !Dormancy.isDormant(image, state));
+            case PARKED -> at(image, image.sets().leaderless()).filter(state -> image.isParked(state.slot()));
+            case UNSETTLED -> at(image, image.sets().unsettled());
+            case BELOW_MIN_READY -> at(image, image.sets().belowMinReady());
+            default -> at(image, image.sets().notReady()).filter(state -> !Dormancy.isDormant(image, state));
+        };
         return found.limit(EXAMPLES)
                 .map(state -> View.partition(observation, state))
                 .toList();

@@ -32,18 +32,17 @@ class OutdatedExpiryTest {
     private Command<Boolean> begin(Interrupted decision) {
         decider.create("orders", 90, 2);
         decider.pieceBytes(40);
-        Command<Boolean> command =
-                switch (decision) {
-                    case LEASE_OVER -> {
-                        decider.run(byOperator());
-                        yield new LeaseOver(decider.expiredLease(1), "it ran out");
-                    }
-                    case FENCE -> forSilence(decider.withdrawLease(1));
-                    case RESUMED_FENCE -> {
-                        assertThat(decider.runOnePiece(byOperator())).isNotNull();
-                        yield forSilence(decider.expiredLease(1));
-                    }
-                };
+        Command<Boolean> command = switch (decision) {
+            case LEASE_OVER -> {
+                decider.run(byOperator());
+                yield new LeaseOver(decider.expiredLease(1), "it ran out");
+            }
+            case FENCE -> forSilence(decider.withdrawLease(1));
+            case RESUMED_FENCE -> {
+                assertThat(decider.runOnePiece(byOperator())).isNotNull();
+                yield forSilence(decider.expiredLease(1));
+            }
+        };
         return Objects.requireNonNull(decider.runOnePiece(command));
     }
 

@@ -26,13 +26,12 @@ public final class Reachability {
         if (!isBad(state)) {
             return "";
         }
-        String met =
-                switch (state) {
-                    case ADDRESS_REFUSED -> "connection refused";
-                    case ADDRESS_SILENT -> "no response";
-                    case ADDRESS_UNRESOLVED -> "its host name cannot be resolved";
-                    default -> "the responding process is a different one, or does not identify itself";
-                };
+        String met = switch (state) {
+            case ADDRESS_REFUSED -> "connection refused";
+            case ADDRESS_SILENT -> "no response";
+            case ADDRESS_UNRESOLVED -> "its host name cannot be resolved";
+            default -> "the responding process is a different one, or does not identify itself";
+        };
         return "The controller cannot reach broker " + broker + " at its advertised address " + endpoint + ": " + met
                 + ". If the broker dies, failover takes the session timeout. "
                 + (wasVerified

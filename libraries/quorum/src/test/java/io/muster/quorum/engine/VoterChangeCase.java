@@ -42,14 +42,13 @@ record VoterChangeCase(
         }
 
         List<Integer> after(int voters) {
-            IntStream parties =
-                    switch (this) {
-                        case ADD -> IntStream.rangeClosed(0, voters);
-                        case REMOVE -> IntStream.range(0, voters - 1);
-                        case REPLACE -> IntStream.rangeClosed(0, voters).filter(party -> party != voters - 1);
-                        case REMOVE_LEADER -> IntStream.range(1, voters);
-                        case REPLACE_LEADER -> IntStream.rangeClosed(1, voters);
-                    };
+            IntStream parties = switch (this) {
+                case ADD -> IntStream.rangeClosed(0, voters);
+                case REMOVE -> IntStream.range(0, voters - 1);
+                case REPLACE -> IntStream.rangeClosed(0, voters).filter(party -> party != voters - 1);
+                case REMOVE_LEADER -> IntStream.range(1, voters);
+                case REPLACE_LEADER -> IntStream.rangeClosed(1, voters);
+            };
             return parties.boxed().toList();
         }
     }

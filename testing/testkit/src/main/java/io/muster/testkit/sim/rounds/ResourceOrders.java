@@ -359,29 +359,23 @@ public final class ResourceOrders {
                 .setOwnership(OwnershipMode.LEASED)
                 .setOptions(requests.options().setDryRun(false))
                 .build();
-        CreateResourceRequest bad =
-                switch (random.nextInt(6)) {
-                    case 0 -> good.toBuilder().setPartitions(0).build();
-                    case 1 ->
-                        good.toBuilder()
-                                .setReplicas(Math.max(
-                                        PartitionState.MAX_REPLICAS,
-                                        cluster.nodeIds().size() + 1))
+        CreateResourceRequest bad = switch (random.nextInt(6)) {
+            case 0 -> good.toBuilder().setPartitions(0).build();
+            case 1 ->
+                good.toBuilder()
+                        .setReplicas(Math.max(
+                                PartitionState.MAX_REPLICAS, cluster.nodeIds().size() + 1))
+                        .build();
+            case 2 -> good.toBuilder().setName("").build();
+            case 3 -> good.toBuilder().setPartitions(1_000_000_000).build();
+            case 4 ->
+                cluster.invariants().image().request(requests.usedId()).isEmpty() // none yet, or lost in a restore
+                        ? good.toBuilder().setReplicas(0).build()
+                        : good.toBuilder()
+                                .setOptions(good.getOptions().toBuilder().setRequestId(requests.usedId()))
                                 .build();
-                    case 2 -> good.toBuilder().setName("").build();
-                    case 3 -> good.toBuilder().setPartitions(1_000_000_000).build();
-                    case 4 ->
-                        cluster.invariants()
-                                        .image()
-                                        .request(requests.usedId())
-                                        .isEmpty() // none yet, or lost in a restore
-                                ? good.toBuilder().setReplicas(0).build()
-                                : good.toBuilder()
-                                        .setOptions(
-                                                good.getOptions().toBuilder().setRequestId(requests.usedId()))
-                                        .build();
-                    default -> good.toBuilder().setName("a/b c").build();
-                };
+            default -> good.toBuilder().setName("a/b c").build();
+        };
         SimVoter controller = cluster.controller();
         if (controller == null) {
             return;

@@ -52,14 +52,13 @@ public abstract class BrokerWork {
             host.process().after(BLOCKED_POLL_NS, () -> runUnlessBlocked(callback));
             return;
         }
-        long takesNs =
-                switch (callback.kind()) {
-                    case PREPARE -> random.nextLong(300 * MS);
-                    case LEAD -> random.nextLong(faults.isThrowing() && random.nextInt(20) == 0 ? 3000 * MS : 20 * MS);
-                    case BEFORE_RELEASE -> random.nextLong(longest(random.nextInt(10) == 0 ? 3000 * MS : 100 * MS) / 2);
-                    case RELEASE -> random.nextLong(longest(random.nextInt(10) == 0 ? 1500 * MS : 50 * MS));
-                    case DROP, REPLICAS_CHANGED, PROPERTIES_CHANGED -> random.nextLong(10 * MS);
-                };
+        long takesNs = switch (callback.kind()) {
+            case PREPARE -> random.nextLong(300 * MS);
+            case LEAD -> random.nextLong(faults.isThrowing() && random.nextInt(20) == 0 ? 3000 * MS : 20 * MS);
+            case BEFORE_RELEASE -> random.nextLong(longest(random.nextInt(10) == 0 ? 3000 * MS : 100 * MS) / 2);
+            case RELEASE -> random.nextLong(longest(random.nextInt(10) == 0 ? 1500 * MS : 50 * MS));
+            case DROP, REPLICAS_CHANGED, PROPERTIES_CHANGED -> random.nextLong(10 * MS);
+        };
         if (callback.kind() == CallbackKind.RELEASE && faults.isReleaseSlow()) {
             takesNs += 6000 * MS;
         }
