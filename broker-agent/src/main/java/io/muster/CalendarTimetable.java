@@ -121,7 +121,7 @@ record CalendarTimetable(Schedule schedule) implements Timetable {
         List<Instant> run = record.run();
         Instant time = Objects.requireNonNull(record.time());
         if (!run.isEmpty()) {
-            return next(new Run(run.get(0), time, run.get(run.size() - 1)), zone);
+            return next(new Run(run.get(0), time, run.getLast()), zone);
         }
         return zone.isEmpty() ? orNever(schedule.first(time)) : after(time, zone);
     }

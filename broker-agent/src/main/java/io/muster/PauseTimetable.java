@@ -42,7 +42,7 @@ record PauseTimetable(Duration pause) implements Timetable {
         if (stored.run().isEmpty()) {
             return record.withNext(now);
         }
-        Instant last = stored.run().get(stored.run().size() - 1);
+        Instant last = stored.run().getLast();
         if (last.isAfter(now)) {
             return record.withRun(List.of(now)).withNext(now.plus(pause));
         }

@@ -131,7 +131,7 @@ public final class Benchmark {
                 String.join(" / ", format, format, format),
                 sorted.get(0),
                 median(sorted),
-                sorted.get(sorted.size() - 1));
+                sorted.getLast());
     }
 
     private static double median(List<Double> sorted) {

@@ -108,6 +108,6 @@ final class History {
     }
 
     private Phase phase() {
-        return phases.get(phases.size() - 1);
+        return phases.getLast();
     }
 }

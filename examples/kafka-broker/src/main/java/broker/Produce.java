@@ -101,7 +101,7 @@ final class Produce {
             Leadership leader, List<String> entries, List<Long> stored, PartitionProduceResponse result)
             throws Exception {
         List<String> missing = entries.subList(stored.size(), entries.size());
-        long end = missing.isEmpty() ? stored.get(stored.size() - 1) + 1 : leader.append(missing);
+        long end = missing.isEmpty() ? stored.getLast() + 1 : leader.append(missing);
         long base = end - entries.size();
         if (!stored.isEmpty() && stored.get(0) != base) {
             // Other records lie between its parts. Producers take this error for a success without offsets.

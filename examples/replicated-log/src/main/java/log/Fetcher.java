@@ -56,7 +56,7 @@ final class Fetcher {
      */
     private synchronized void backOff() throws InterruptedException {
         long ms = backoffMs;
-        backoffMs = Math.min(BACKOFF_MS_MAX, Math.max(BACKOFF_MS_MIN, 2 * ms));
+        backoffMs = Math.clamp(2 * ms, BACKOFF_MS_MIN, BACKOFF_MS_MAX);
         if (ms > 0) {
             wait(ms);
         }

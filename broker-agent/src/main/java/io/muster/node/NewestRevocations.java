@@ -59,7 +59,7 @@ final class NewestRevocations implements FeedListener, AutoCloseable {
 
     @Override
     public void applied(List<Applied> batches) {
-        take(batches.get(batches.size() - 1).after());
+        take(batches.getLast().after());
     }
 
     private void closeFeed() {

@@ -105,7 +105,7 @@ public final class Main {
 
     private static int execute(CommandLine.ParseResult parsed) {
         List<CommandLine> path = parsed.asCommandLineList();
-        CommandLine command = path.get(path.size() - 1);
+        CommandLine command = path.getLast();
         Object format = command.getParseResult().matchedOptionValue("--output", null);
         if ((format == OutputFormat.name || format == OutputFormat.wide)
                 && !(command.getCommand() instanceof Listing)) {

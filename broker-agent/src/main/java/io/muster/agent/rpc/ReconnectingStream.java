@@ -112,7 +112,7 @@ final class ReconnectingStream<C extends VoterCall<?, ?>> {
         }
         isDown &= voterId < 0;
         if (working != null) {
-            if (attempts > 0 && working == calls.get(calls.size() - 1)) {
+            if (attempts > 0 && working == calls.getLast()) {
                 throttle.reached(endpoint, nowNs);
             }
             attempts = 0;
@@ -128,7 +128,7 @@ final class ReconnectingStream<C extends VoterCall<?, ?>> {
     void connectIfDue(long timeoutNs, long nowNs) {
         long backedOffNs = new ExponentialBackoff(timeoutNs, TIMEOUT_NS).delay(attempts + 1);
         double limitNs = jitter * Math.min(Math.max(backedOffNs, 3 * latencyNs), TIMEOUT_NS_MAX);
-        C newest = calls.isEmpty() ? null : calls.get(calls.size() - 1);
+        C newest = calls.isEmpty() ? null : calls.getLast();
         boolean isUsable = newest != null && newest.silentNs() < limitNs && !outdated.contains(newest);
         if (isUsable || sinceAttemptNs < retryNs) {
             return;

@@ -144,7 +144,7 @@ public final class VoterConnections implements AutoCloseable {
         if (closed) {
             return;
         }
-        long stepNs = Math.max(0, Math.min(nowNs - maintainedNs, STEP_NS_MAX));
+        long stepNs = Math.clamp(nowNs - maintainedNs, 0, STEP_NS_MAX);
         maintainedNs = nowNs;
         leases.values().forEach(stream -> stream.elapse(stepNs, nowNs));
         voters.update(readWatches(stepNs, nowNs), stepNs);

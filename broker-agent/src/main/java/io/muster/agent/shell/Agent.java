@@ -285,7 +285,7 @@ public final class Agent implements AutoCloseable {
 
     private void turn() throws InterruptedException {
         long wakeNs = Math.min(core.nextTickNs(), core.alignedRenewalNs(WALL_OFFSET_NS));
-        long sleepNs = Math.max(0, Math.min(wakeNs - CLOCK.getAsLong(), LONGEST_SLEEP_NS));
+        long sleepNs = Math.clamp(wakeNs - CLOCK.getAsLong(), 0, LONGEST_SLEEP_NS);
         timer.sleeps(sleepNs);
         Inbox.Input input = inbox.take(sleepNs);
         timer.turnBegins();

@@ -48,7 +48,7 @@ record RestartReport(DemoSettings settings, List<NodeRestart> nodes, long overla
                 return new HandOvers(0, 0, 0);
             }
             List<Double> sorted = gapsMs.stream().sorted().toList();
-            return new HandOvers(sorted.size(), sorted.get(sorted.size() / 2), sorted.get(sorted.size() - 1));
+            return new HandOvers(sorted.size(), sorted.get(sorted.size() / 2), sorted.getLast());
         }
 
         JsonObject toJson() {

@@ -43,6 +43,6 @@ public final class LocalNode extends ManagedProcess {
                 .filter(line -> line.startsWith("muster: "))
                 .reduce((a, b) -> b)
                 .map(line -> line.substring("muster: ".length()))
-                .orElse(lines.isEmpty() ? "its log is empty" : lines.get(lines.size() - 1));
+                .orElse(lines.isEmpty() ? "its log is empty" : lines.getLast());
     }
 }

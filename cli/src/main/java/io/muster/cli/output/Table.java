@@ -41,7 +41,7 @@ public final class Table<T> {
     /** A text column that only {@code -o wide} shows. */
     public Table<T> wide(String heading, Function<T, Object> value) {
         text(heading, value);
-        wide.add(columns.get(columns.size() - 1));
+        wide.add(columns.getLast());
         return this;
     }
 

@@ -97,7 +97,7 @@ final class DeathProver {
 
     /** A quarter of the time that it has been without a session, within bounds. */
     private static long gapNs(BrokerTrack track, long nowNs) {
-        return Math.min(LONGEST_GAP_NS, Math.max(FIRST_GAP_NS, (nowNs - track.sessionLostNs) / 4));
+        return Math.clamp((nowNs - track.sessionLostNs) / 4, FIRST_GAP_NS, LONGEST_GAP_NS);
     }
 
     /** Whether a refusal would be proof. */

@@ -187,8 +187,7 @@ public final class ObservedStatus {
                 outagesNs.put(broker, 0L);
             }
         });
-        intervalNs =
-                Math.min(SAMPLE_INTERVAL_NS_MAX, Math.max(SAMPLE_INTERVAL_NS, 10 * (nanoClock.getAsLong() - nowNs)));
+        intervalNs = Math.clamp(10 * (nanoClock.getAsLong() - nowNs), SAMPLE_INTERVAL_NS, SAMPLE_INTERVAL_NS_MAX);
     }
 
     /** The partitions that the broker has led since before this term, and that need a lease. */

@@ -155,7 +155,7 @@ final class ReportQueue {
             return submitter.submit(changes).thenAccept(this::logMalformed);
         }
         if (command instanceof ReportLostReplicas report) {
-            long reportId = report.lost().get(report.lost().size() - 1).getReportId();
+            long reportId = report.lost().getLast().getReportId();
             return submitter
                     .submit(report)
                     .thenAccept(offset -> lossesRecorded = LossesRecorded.newBuilder()

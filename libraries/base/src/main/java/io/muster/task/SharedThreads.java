@@ -14,8 +14,7 @@ public final class SharedThreads {
     private static final ClassLoader LOADER = SharedThreads.class.getClassLoader();
 
     /** The processors that a pool of Muster may keep busy. A larger machine belongs to the application. */
-    public static final int PROCESSORS =
-            Math.max(2, Math.min(8, Runtime.getRuntime().availableProcessors()));
+    public static final int PROCESSORS = Math.clamp(Runtime.getRuntime().availableProcessors(), 2, 8);
 
     /** The pause before a task is started again after the system has refused a thread. */
     private static final long RETRY_MS = 100;

@@ -40,9 +40,7 @@ public final class Threads {
 
     /** A thread that does not keep the process alive; not started yet. */
     public static Thread daemon(String name, Runnable task) {
-        Thread thread = new Thread(task, name);
-        thread.setDaemon(true);
-        return thread;
+        return Thread.ofPlatform().name(name).daemon().unstarted(task);
     }
 
     /** Makes daemon threads that all have this name. */
@@ -69,9 +67,7 @@ public final class Threads {
     /** Runs {@code task} on a new thread. If the system allows no more threads, runs it on this one. */
     public static void startOrRun(String name, boolean daemon, Runnable task) {
         try {
-            Thread thread = new Thread(task, name);
-            thread.setDaemon(daemon);
-            thread.start();
+            Thread.ofPlatform().name(name).daemon(daemon).start(task);
         } catch (OutOfMemoryError e) {
             task.run();
         }

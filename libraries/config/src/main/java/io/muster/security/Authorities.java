@@ -75,7 +75,7 @@ record Authorities(List<X509Certificate> certificates, X509TrustManager manager)
     private String whyUntrusted(List<X509Certificate> chain, CertificateException failure) {
         return issuersOf(chain).findAny().isPresent()
                 ? String.valueOf(failure.getMessage())
-                : "its chain ends at the issuer " + chain.get(chain.size() - 1).getIssuerX500Principal()
+                : "its chain ends at the issuer " + chain.getLast().getIssuerX500Principal()
                         + "; append the intermediate certificates, or trust that authority";
     }
 

@@ -76,7 +76,7 @@ public final class KeyFile {
     /** The holder's certificate, followed by those of its issuers. A chain that begins with its authority is reversed. */
     List<X509Certificate> chain() {
         List<X509Certificate> chain = new ArrayList<>(all());
-        if (isAuthority(chain.get(0)) && !isAuthority(chain.get(chain.size() - 1))) {
+        if (isAuthority(chain.get(0)) && !isAuthority(chain.getLast())) {
             Collections.reverse(chain);
         }
         return List.copyOf(chain);

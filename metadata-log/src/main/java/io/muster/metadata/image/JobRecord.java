@@ -97,7 +97,7 @@ public record JobRecord(
         long startMs = toMs(times.get(times.size() / 2));
         JobState state = JobState.newBuilder()
                 .setLastStartMs(startMs)
-                .setLastDurationMs(Math.max(0, toMs(times.get(times.size() - 1)) - startMs))
+                .setLastDurationMs(Math.max(0, toMs(times.getLast()) - startMs))
                 .build();
         return Optional.of(new JobRecord(null, times, null, state));
     }

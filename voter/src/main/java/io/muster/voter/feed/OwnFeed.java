@@ -147,7 +147,7 @@ public final class OwnFeed implements Feed, LogListener {
 
             @Override
             public void applied(List<Applied> batches) {
-                reached(batches.get(batches.size() - 1).after().nextOffset());
+                reached(batches.getLast().after().nextOffset());
                 listener.applied(batches);
             }
         });

@@ -535,8 +535,13 @@ public final class LocalReplica {
         return !isAssigned() && !target.releases() && phase == ReplicaPhase.EMPTY && isIdle();
     }
 
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return this == other;
+    }
+
     /**
-     * Equality is identity. Each step looks the replica up in a dozen tables, and this hash code keeps consecutive partitions in adjacent
+     * Each step looks the replica up in a dozen tables, and this hash code keeps consecutive partitions in adjacent
      * buckets, which saves cache misses and work of the garbage collector.
      */
     @Override

@@ -46,25 +46,18 @@ abstract class LogPrinter implements Consumer<Item>, AutoCloseable {
 
     @Override
     public final void accept(Item item) {
-        if (item instanceof Item.Snapshot snapshot) {
-            image = snapshot.image();
-            snapshot(snapshot);
-        } else if (item instanceof Item.Entry entry) {
-            entry(entry);
-        } else if (item instanceof Item.Configuration configuration) {
-            if (all) {
-                other(
-                        configuration.index(),
-                        configuration.term(),
-                        "configuration",
-                        configuration.voters().toString());
+        switch (item) {
+            case Item.Snapshot snapshot -> {
+                image = snapshot.image();
+                snapshot(snapshot);
             }
-        } else if (item instanceof Item.Metadata metadata) {
-            if (all) {
-                other(metadata.index(), metadata.term(), "commit", "up to index " + metadata.commitIndex());
-            }
-        } else if (item instanceof Item.UnfinishedTail) {
-            unfinished = true;
+            case Item.Entry entry -> entry(entry);
+            case Item.Configuration(long index, long term, var voters)
+            when all -> other(index, term, "configuration", voters.toString());
+            case Item.Metadata(long index, long term, long commitIndex)
+            when all -> other(index, term, "commit", "up to index " + commitIndex);
+            case Item.Configuration _, Item.Metadata _ -> {}
+            case Item.UnfinishedTail _ -> unfinished = true;
         }
     }
 

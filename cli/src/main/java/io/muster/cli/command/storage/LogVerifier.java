@@ -88,17 +88,17 @@ final class LogVerifier implements Consumer<Item> {
         if (broken != null) {
             return;
         }
-        if (item instanceof Item.Snapshot snapshot) {
-            firstOffset = snapshot.image().nextOffset();
-            terms.add(snapshot.term());
-            snapshot.image().brokers().forEach(b -> brokers.add(b.id()));
-            invariants.startFrom(snapshot.term(), snapshot.image());
-        } else if (item instanceof Item.Entry entry) {
-            entry(entry.index(), entry.term(), entry.entry());
-        } else if (item instanceof Item.Configuration configuration) {
-            terms.add(configuration.term());
-        } else if (item instanceof Item.UnfinishedTail) {
-            unfinished = true;
+        switch (item) {
+            case Item.Snapshot snapshot -> {
+                firstOffset = snapshot.image().nextOffset();
+                terms.add(snapshot.term());
+                snapshot.image().brokers().forEach(b -> brokers.add(b.id()));
+                invariants.startFrom(snapshot.term(), snapshot.image());
+            }
+            case Item.Entry entry -> entry(entry.index(), entry.term(), entry.entry());
+            case Item.Configuration configuration -> terms.add(configuration.term());
+            case Item.Metadata _ -> {}
+            case Item.UnfinishedTail _ -> unfinished = true;
         }
     }
 

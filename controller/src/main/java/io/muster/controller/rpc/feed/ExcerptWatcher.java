@@ -37,7 +37,7 @@ final class ExcerptWatcher extends Watcher {
     }
 
     private long pauseMs() {
-        return Math.min(LONGEST_PAUSE_MS, Math.max(OTHERS_EVERY_MS, brokers.getAsInt() * MS_PER_BROKER));
+        return Math.clamp(brokers.getAsInt() * MS_PER_BROKER, OTHERS_EVERY_MS, LONGEST_PAUSE_MS);
     }
 
     @Override

@@ -59,7 +59,7 @@ public final class RouteBoard implements FeedListener, RouteSource, AutoCloseabl
 
     @Override
     public synchronized void applied(List<Applied> batches) {
-        MetadataImage newer = batches.get(batches.size() - 1).after();
+        MetadataImage newer = batches.getLast().after();
         if (image.isOfOtherLog(newer.logId())) {
             replaced(newer);
         } else if (isNewer(newer)) {

@@ -43,7 +43,7 @@ public final class HistoryArchive {
             if (open.snapshots().isEmpty()) {
                 return;
             }
-            RaftFiles.Snapshot newest = open.snapshots().get(open.snapshots().size() - 1);
+            RaftFiles.Snapshot newest = open.snapshots().getLast();
             Path directory = ArchiveFiles.directory(newest.file());
             Map<Path, Path> wanted = select(open, newest.index(), nowMs);
             // A listing can miss a segment that Ratis is renaming, which would look like a gap.

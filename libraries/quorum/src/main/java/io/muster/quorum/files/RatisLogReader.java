@@ -210,7 +210,7 @@ public final class RatisLogReader {
             if (open.segments().isEmpty()) {
                 return false;
             }
-            RaftFiles.Segment last = open.segments().get(open.segments().size() - 1);
+            RaftFiles.Segment last = open.segments().getLast();
             LogSegmentReader.End end =
                     LogSegmentReader.read(open.channel(last.file()), last.file(), last.open(), entry -> {});
             return end.isUnfinished() && end.bytes() > 0;

@@ -63,7 +63,7 @@ public final class SegmentRepair {
         if (snapshots.isEmpty() || segments.isEmpty()) {
             return;
         }
-        RaftFiles.Snapshot newest = snapshots.get(snapshots.size() - 1);
+        RaftFiles.Snapshot newest = snapshots.getLast();
         int replaced = RatisLogReader.lastEntry(raftDirectory).index() < newest.index()
                 ? segments.size()
                 : countBeforeGap(segments, newest.index());

@@ -90,16 +90,18 @@ public record SurvivingLog(
         private long index = -1;
 
         boolean take(Item item) {
-            if (item instanceof Item.Snapshot snapshot) {
-                replica.replace(snapshot.image());
-                at(snapshot.term(), snapshot.index());
-            } else if (item instanceof Item.Entry entry) {
-                apply(entry.term(), entry.entry());
-                at(entry.term(), entry.index());
-            } else if (item instanceof Item.Configuration configuration) {
-                at(configuration.term(), configuration.index());
-            } else if (item instanceof Item.Metadata metadata) {
-                at(metadata.term(), metadata.index());
+            switch (item) {
+                case Item.Snapshot snapshot -> {
+                    replica.replace(snapshot.image());
+                    at(snapshot.term(), snapshot.index());
+                }
+                case Item.Entry entry -> {
+                    apply(entry.term(), entry.entry());
+                    at(entry.term(), entry.index());
+                }
+                case Item.Configuration configuration -> at(configuration.term(), configuration.index());
+                case Item.Metadata metadata -> at(metadata.term(), metadata.index());
+                case Item.UnfinishedTail _ -> {}
             }
             return true;
         }

@@ -116,7 +116,7 @@ public record Resource(
 
     /** Of durable state one replica may be missing, but not a second one. */
     public static int defaultMinReady(int replicas) {
-        return Math.max(1, Math.min(2, replicas - 1));
+        return Math.clamp(replicas - 1, 1, 2);
     }
 
     public int slotOf(int partition) {
