@@ -13,7 +13,6 @@ import java.util.Objects;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.springframework.scheduling.SchedulingAwareRunnable;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.scheduling.config.FixedRateTask;
@@ -50,10 +49,6 @@ final class MethodTasks {
                 .filter(cron -> !cron.text().isEmpty() && !cron.text().equals(Scheduled.CRON_DISABLED))
                 .toList();
         for (Task task : tasks) {
-            if (!(task.getRunnable() instanceof SchedulingAwareRunnable)) {
-                throw method.unsupported(
-                        "Spring Framework 6.2.0 ignores the scheduler attribute, and would run it on every node. Use Spring Boot 3.4.1 or later");
-            }
             boolean isInterval = tasks.size() == 1
                     && task instanceof IntervalTask interval
                     && !interval.getIntervalDuration().isZero()

@@ -24,8 +24,7 @@ import java.util.concurrent.Callable;
  *   <li>it is the application's only work, and is not visible during auto-configuration: its bean comes after {@link
  *       MusterAutoConfiguration}, or its {@code scheduler} needs a bean or a placeholder configurer;
  *   <li>a {@code SchedulingConfigurer}, or a subclass of Spring's annotation processor, replaces its task;
- *   <li>the application defines its own {@code Muster} bean;
- *   <li>it runs on Spring Boot 3.4.0, which ignores the {@code scheduler} attribute.
+ *   <li>the application defines its own {@code Muster} bean.
  * </ul>
  *
  * <p>Such methods do not run with {@code muster.enabled=false} or in a test slice. The error handler and the task decorator of the
