@@ -21,6 +21,7 @@ import io.muster.controller.placement.rules.BrokerIndex;
 import io.muster.metadata.image.PartitionEdit;
 import java.time.Clock;
 import java.time.Instant;
+import java.util.concurrent.CompletionStage;
 
 /** Which package knows what, in all modules: each rule is stated here and nowhere else. */
 @AnalyzeClasses(packages = "io.muster", importOptions = ArchitectureTest.NoTests.class)
@@ -122,6 +123,16 @@ class ArchitectureTest {
             .dependOnClassesThat()
             .haveNameMatching(
                     "java\\.util\\.(Random|concurrent\\.ThreadLocalRandom|UUID)|java\\.security\\.SecureRandom");
+
+    /** The application may occupy all threads of the common pool. */
+    @ArchTest
+    static final ArchRule NOTHING_RUNS_IN_THE_COMMON_POOL = noClasses()
+            .should()
+            .accessTargetWhere(DescribedPredicate.describe(
+                    "is an asynchronous stage without an executor",
+                    access -> access.getTargetOwner().isAssignableTo(CompletionStage.class)
+                            && access.getName().matches(".*Async|delayedExecutor")
+                            && !access.getTarget().getFullName().endsWith(".Executor)")));
 
     @ArchTest
     static final ArchRule RATIS_IS_TOUCHED_IN_ONE_PLACE = noClasses()

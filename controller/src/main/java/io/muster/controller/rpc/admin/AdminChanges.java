@@ -14,6 +14,7 @@ import io.muster.error.MusterException;
 import io.muster.rpc.v1.ChangeOptions;
 import io.muster.rpc.v1.ChangeReply;
 import io.muster.security.Caller;
+import io.muster.task.SharedThreads;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -94,6 +95,7 @@ final class AdminChanges {
                 .copy()
                 .orTimeout(RpcLimits.ADMIN_TIMEOUT_MS, TimeUnit.MILLISECONDS);
         confirmed.whenCompleteAsync(
-                (nothing, error) -> replies.refuse(reply, error == null ? refusal : changeError(error)));
+                (nothing, error) -> replies.refuse(reply, error == null ? refusal : changeError(error)),
+                SharedThreads.BLOCKING);
     }
 }

@@ -17,6 +17,7 @@ import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.log.ReplicationStatus;
 import io.muster.rpc.v1.BrokerInfo;
+import io.muster.task.SharedThreads;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.Set;
@@ -173,13 +174,15 @@ final class AdminReads {
         }
         CompletableFuture<@Nullable Void> confirmed =
                 controller.confirm().toCompletableFuture().copy().orTimeout(Replies.timeoutMs(), TimeUnit.MILLISECONDS);
-        confirmed.whenCompleteAsync((nothing, error) -> {
-            if (error == null) {
-                useImage(reply, use);
-            } else {
-                replies.refuse(reply, error);
-            }
-        });
+        confirmed.whenCompleteAsync(
+                (nothing, error) -> {
+                    if (error == null) {
+                        useImage(reply, use);
+                    } else {
+                        replies.refuse(reply, error);
+                    }
+                },
+                SharedThreads.BLOCKING);
     }
 
     private void useImage(StreamObserver<?> reply, Consumer<MetadataImage> use) {

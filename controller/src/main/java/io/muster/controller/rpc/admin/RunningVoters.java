@@ -5,6 +5,7 @@ import io.muster.controller.decide.cluster.Reconfiguration;
 import io.muster.controller.lease.VoterStop;
 import io.muster.controller.runtime.ControllerRuntime;
 import io.muster.metadata.log.ReplicationStatus.VoterStatus;
+import io.muster.task.SharedThreads;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -75,6 +76,7 @@ final class RunningVoters {
     }
 
     private static CompletableFuture<Void> pause() {
-        return CompletableFuture.runAsync(() -> {}, CompletableFuture.delayedExecutor(POLL_MS, TimeUnit.MILLISECONDS));
+        return CompletableFuture.runAsync(
+                () -> {}, CompletableFuture.delayedExecutor(POLL_MS, TimeUnit.MILLISECONDS, SharedThreads.BLOCKING));
     }
 }

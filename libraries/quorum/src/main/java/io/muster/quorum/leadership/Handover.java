@@ -1,6 +1,7 @@
 package io.muster.quorum.leadership;
 
 import io.muster.quorum.wire.RatisIds;
+import io.muster.task.SharedThreads;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
@@ -22,7 +23,8 @@ import org.apache.ratis.server.RaftServer;
  */
 public final class Handover {
     private static final long TIMEOUT_MS = 2000;
-    private static final Executor BACKOFF = CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS);
+    private static final Executor BACKOFF =
+            CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS, SharedThreads.BLOCKING);
 
     private Handover() {}
 
