@@ -1,6 +1,6 @@
 package consumer;
 
-import io.micrometer.prometheus.PrometheusMeterRegistry;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.muster.Muster;
 import io.muster.agent.Ownership;
 import io.muster.agent.Workload;
