@@ -31,8 +31,8 @@ class SharedClassesIT {
     private static final Path LIST = Path.of("../packaging/distribution/src/dist/lib/classes.txt");
     /** The number that the JVM gives each class, which differs between runs. */
     private static final Pattern ID = Pattern.compile(" id: \\d+$");
-    /** Comments, and what a JVM makes at run time. */
-    private static final Pattern NOT_IN_JARS = Pattern.compile("#.*|.*\\$Proxy\\d+|jdk/jfr/.*");
+    /** Comments, positions in constant pools, which fit only one build of a class, and what a JVM makes at run time. */
+    private static final Pattern NOT_IN_JARS = Pattern.compile("#.*|@cp .*|.*\\$Proxy\\d+|jdk/jfr/.*");
 
     @TempDir
     private Path dir;
@@ -86,7 +86,9 @@ class SharedClassesIT {
         }
         try (var files = Files.newDirectoryStream(dir, "*.classes")) {
             for (Path file : files) {
-                for (String line : Files.readAllLines(file)) {
+                List<String> lines = Files.readAllLines(file);
+                // A JVM that was killed may have written only a part of its last line.
+                for (String line : lines.subList(0, lines.size() - 1)) {
                     if (!NOT_IN_JARS.matcher(line).matches()) {
                         loaded.add(ID.matcher(line).replaceFirst(""));
                     }
