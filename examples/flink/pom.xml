@@ -10,7 +10,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <muster.version>0.6.0</muster.version>
     <!-- The package ha implements interfaces that change between Flink's releases. -->
-    <flink.version>2.3.1</flink.version>
+    <flink.version>2.3.0</flink.version>
   </properties>
 
   <dependencies>
