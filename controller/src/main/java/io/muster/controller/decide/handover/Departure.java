@@ -169,7 +169,7 @@ public final class Departure {
         return state.releasing() == broker && !transitions.handOvers().isWaiting(state);
     }
 
-    /** Takes from a broker what it has of a partition. It leaves the ready set, unless it has the {@code LastCopy}. */
+    /** Takes from a broker what it has of a partition. It leaves the ready set, unless its lease is awaited or it has the {@code LastCopy}. */
     private void take(PartitionState state, int id, FormerOwner owner) {
         PartitionState s = state.hasReplica(id) ? transitions.lostCopies().after(owner, state, id) : state;
         if (s.isAdding(id) && !state.isAdding(id)) {
@@ -204,6 +204,10 @@ public final class Departure {
             grants.grant(s, edit.releasing(PartitionState.NONE), id);
         } else if (s.target() == id) {
             edit.target(elections.successor(s, id));
+        }
+        if (declined && (leads || releases) && s.resource().isDurable()) {
+            edit.ready(
+                    id, unreadies); // it has every write until a successor leads, and that one may die during its lease
         }
         transitions.moves().settle(edit.build());
     }

@@ -69,6 +69,54 @@ class LastCopyTest {
         assertThat(c.at(0).leader()).isEqualTo(4);
     }
 
+    /** Broker 2 led, and broker 3 dies before the lease of broker 2 is over. */
+    private static DurableCluster bothDieWithinALease() {
+        DurableCluster c = placedOn(2, 3);
+        FakeReports reports = new FakeReports(c);
+        for (int id : List.of(2, 3)) {
+            reports.silent.add(id);
+            c.decider.fence(id, CauseKind.PROOF_OF_DEATH);
+        }
+        for (int id : List.of(2, 3)) {
+            c.decider.run(new LeaseOver(c.decider.expiredLease(id), "it was not renewed"));
+        }
+        reports.silent.clear();
+        return c;
+    }
+
+    @Test
+    void aDeadLeaderLeadsAgainIfItsSuccessorDiedDuringItsLease() {
+        DurableCluster c = bothDieWithinALease();
+
+        c.restart(2);
+
+        assertThat(c.at(0).leader()).isEqualTo(2);
+        assertThat(c.at(0).readyBrokers()).containsExactly(2);
+    }
+
+    @Test
+    void aDeadLeaderThatReturnsWithABlankDiskWaitsForTheOtherCopy() {
+        DurableCluster c = bothDieWithinALease();
+
+        c.startBlank(2);
+        assertThat(c.at(0).leader()).isEqualTo(NONE);
+
+        c.restart(3);
+        assertThat(c.at(0).leader()).isEqualTo(3);
+        assertThat(c.at(0).readyBrokers()).containsExactly(3);
+    }
+
+    @Test
+    void aDeadLeaderIsNoLongerReadyOnceItsSuccessorLeads() {
+        DurableCluster c = placedOn(2, 3);
+        c.kill(2, 3);
+
+        c.restart(2);
+
+        assertThat(c.at(0).leader()).isEqualTo(NONE);
+        assertThat(c.at(0).readyBrokers()).containsExactly(3);
+    }
+
     @Test
     void theTargetOfAMoveThatHadTheLastCopyStaysWhileItsFilesAreMissing() {
         DurableCluster c = placedOn(2);
