@@ -112,7 +112,9 @@ public final class LastCopy {
         }
         // Without a leader nobody misses a write, and a silent replica may never return with its data.
         boolean hasCopy = Arrays.stream(after.readyBrokers())
-                .anyMatch(id -> evidence.isResponding(id) && Handlers.handles(image, id, after.resource()));
+                .anyMatch(id -> Blocker.runs(image, id)
+                        && evidence.isResponding(id)
+                        && Handlers.handles(image, id, after.resource()));
         return !hasCopy && before.readyCount() > 0 ? withReady(after, before.readyBrokers()) : after;
     }
 

@@ -205,9 +205,9 @@ public final class Departure {
         } else if (s.target() == id) {
             edit.target(elections.successor(s, id));
         }
-        if (declined && (leads || releases) && s.resource().isDurable()) {
-            edit.ready(
-                    id, unreadies); // it has every write until a successor leads, and that one may die during its lease
+        if (unreadies && declined && (leads || releases) && s.resource().isDurable()) {
+            // It has every write until a successor leads, and that one may die during its lease.
+            edit.ready(id, true);
         }
         transitions.moves().settle(edit.build());
     }

@@ -144,8 +144,7 @@ public final class Moves {
             return;
         }
         PartitionState s = withoutLostTargets(state);
-        boolean allReady = (s.addingMask() & ~s.readyMask()) == 0;
-        if (!s.isMoving() || !allReady || waitsForCopies(s)) {
+        if (!s.isMoving() || waitsForTargets(s) || waitsForCopies(s)) {
             transitions.put(s);
         } else if (s.leader() == NONE && !grants.isParked(s)) {
             int next = transitions.elections().successor(s, NONE);
@@ -154,6 +153,13 @@ public final class Moves {
         } else {
             transitions.put(finish(s));
         }
+    }
+
+    /** Without a leader, a replica stays ready while its broker is fenced. */
+    private boolean waitsForTargets(PartitionState s) {
+        return (s.addingMask() & ~s.readyMask()) != 0
+                || (s.leader() == NONE
+                        && !Arrays.stream(s.brokersIn(s.addingMask())).allMatch(id -> Blocker.runs(image, id)));
     }
 
     /** True if the end of the move would leave too few confirmed copies. */

@@ -107,6 +107,45 @@ class LastCopyTest {
     }
 
     @Test
+    void aFencedLeaderThatStillRespondsDoesNotDisplaceACompleteFollower() {
+        DurableCluster c = placedOn(2, 3);
+        FakeReports reports = new FakeReports(c);
+        c.decider.fence(2, CauseKind.PROOF_OF_DEATH);
+        for (int id : List.of(3, 2)) {
+            reports.silent.add(id);
+            c.kill(id);
+        }
+        reports.silent.remove(3);
+
+        c.restart(3);
+
+        assertThat(c.at(0).leader()).isEqualTo(3);
+    }
+
+    @Test
+    void aPausedMoveToADeadLeaderKeepsItsSourcesUntilThatReturns() {
+        DurableCluster c = placedOn(3, 1);
+        c.reassign(0, 2, 4);
+        c.ready(2, 0, c.at(0).leaderEpoch());
+        c.kill(3, 1);
+        c.restart(3);
+        c.restart(1);
+        List.of(3, 1).forEach(id -> c.ready(id, 0, c.at(0).leaderEpoch()));
+        assertThat(c.at(0).leader()).isEqualTo(2);
+
+        c.decider.fence(2, CauseKind.PROOF_OF_DEATH);
+        c.ready(4, 0, c.at(0).leaderEpoch());
+        c.pause(true);
+        c.decider.run(new LeaseOver(c.decider.expiredLease(2), "it was not renewed"));
+        c.decider.balance();
+        assertThat(c.at(0).replicas()).contains(3, 1, 4);
+
+        c.restart(2);
+        c.decider.settle();
+        assertThat(c.at(0).isMoving()).isFalse();
+    }
+
+    @Test
     void aDeadLeaderIsNoLongerReadyOnceItsSuccessorLeads() {
         DurableCluster c = placedOn(2, 3);
         c.kill(2, 3);
