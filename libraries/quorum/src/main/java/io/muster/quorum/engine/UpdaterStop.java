@@ -9,6 +9,7 @@ import static io.muster.quorum.wire.RatisReflection.type;
 
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.MemoizedSupplier;
 
@@ -19,6 +20,7 @@ import org.apache.ratis.util.MemoizedSupplier;
 final class UpdaterStop {
     private final Class<?> updaterType = type("StateMachineUpdater");
     private final Field state = field(updaterType, "state");
+    private final Field stopIndex = field(updaterType, "stopIndex");
     private final Method stop = method(updaterType, "stop");
     private final MemoizedSupplier<?> updater;
 
@@ -28,8 +30,14 @@ final class UpdaterStop {
 
     void stopIfFailed() {
         if (updater.isInitialized()
+                && isAwaited()
                 && String.valueOf(read(state, updater.get())).equals("EXCEPTION")) {
             call(stop, updater.get());
         }
+    }
+
+    /** Otherwise the failed updater closes the division itself, and would wait for its own end if it were stopped. */
+    private boolean isAwaited() {
+        return read(stopIndex, updater.get()) instanceof AtomicReference<?> index && index.get() != null;
     }
 }

@@ -10,6 +10,7 @@ import io.muster.quorum.durability.StartChecks;
 import io.muster.quorum.engine.QuorumHarness.Node;
 import io.muster.quorum.files.RaftFiles;
 import io.muster.quorum.files.RatisLogReader;
+import io.muster.quorum.wire.RatisReflection;
 import io.muster.task.SharedThreads;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.LongStream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.util.LifeCycle;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -155,6 +157,23 @@ class FailedWriteTest {
         await().untilTrue(isJoined);
         await().until(() -> !closing.isAlive());
         assertThat(node.listener.failures).singleElement().asString().contains("committed entries");
+    }
+
+    /** A failed updater closes the division itself. If it were stopped meanwhile, it would wait for its own end. */
+    @Test
+    void aCloseThatTheFailedUpdaterHasBegunEnds() throws Exception {
+        Node node = quorum.start(1);
+        var division = node.log.division();
+        var unused = block(node.storage.bootstrappedMark());
+
+        synchronized (RatisReflection.part(division, "jmxAdapter")) { // the first step of that close
+            first.append(null, -1, entries(first, 0, 1));
+            commitWithoutWaiting(entry(first, 1));
+            await().until(() -> division.getInfo().getLifeCycleState() == LifeCycle.State.CLOSING);
+            quorum.stop(1);
+        }
+
+        await().until(() -> division.getInfo().getLifeCycleState() == LifeCycle.State.CLOSED);
     }
 
     private static boolean waitsForAnUpdater() {
