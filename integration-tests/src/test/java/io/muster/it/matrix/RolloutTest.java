@@ -33,6 +33,9 @@ class RolloutTest {
     /** Longer than the slowest failure takes to show. */
     private static final Duration BROKEN_TIMEOUT = Duration.ofSeconds(20);
 
+    /** More saturate two cores, and a broker that gets no leadership within the window of its gate opens it. */
+    private static final int CLUSTERS_AT_ONCE = 8;
+
     /** Clusters that start together would starve each other. */
     private static final Object STARTING = new Object();
 
@@ -48,7 +51,7 @@ class RolloutTest {
         List<Version> versions = selected == null
                 ? List.of(Version.values())
                 : Stream.of(selected.split(",")).map(Version::valueOf).toList();
-        ExecutorService threads = Executors.newCachedThreadPool();
+        ExecutorService threads = Executors.newFixedThreadPool(CLUSTERS_AT_ONCE);
         List<DynamicTest> cells = new ArrayList<>();
         for (Version version : versions) {
             for (Way way : Way.values()) {
