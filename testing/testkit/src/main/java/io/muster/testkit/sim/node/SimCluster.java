@@ -434,13 +434,13 @@ public final class SimCluster {
             reformatted = false;
             nodes.changeLog();
         }
-        data().restored(left, this::awaitsPrepare);
+        data().restored(left, this::isNotKept);
         startVoters(Generation.begin(generation, left, settings.clusterId()));
     }
 
-    private boolean awaitsPrepare(Partition partition, int id) {
+    private boolean isNotKept(Partition partition, int id) {
         SimBroker broker = nodeIds().contains(id) ? node(id).broker() : null;
-        return broker != null && broker.journal().of(partition).awaitsPrepare();
+        return broker != null && broker.journal().of(partition).isNotKept();
     }
 
     /** Starts the voters with an empty log and the same cluster id. All leases must have expired. */

@@ -46,9 +46,9 @@ public final class CallJournal {
             return prepared;
         }
 
-        /** True if a {@code prepare} has begun in this process, and none has succeeded. */
-        public boolean awaitsPrepare() {
-            return hasBegunPrepare && !wasPrepared;
+        /** True if a {@code prepare} has begun in this process and none has succeeded, or if a {@code drop} is running. */
+        public boolean isNotKept() {
+            return (hasBegunPrepare && !wasPrepared) || (running != null && running.kind() == CallbackKind.DROP);
         }
 
         /** True if the last call was a {@code prepare} that failed, or a {@code lead} at this epoch that did. */

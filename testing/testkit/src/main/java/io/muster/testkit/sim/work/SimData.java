@@ -319,9 +319,9 @@ public final class SimData {
     /**
      * The metadata was restored or recovered from {@code image}.
      *
-     * @param awaitsPrepare whether a running broker has yet to complete its first {@code prepare} of a partition
+     * @param isNotKept whether a running broker has yet to complete its first {@code prepare} of a partition, or is dropping it
      */
-    public void restored(MetadataImage image, BiPredicate<Partition, Integer> awaitsPrepare) {
+    public void restored(MetadataImage image, BiPredicate<Partition, Integer> isNotKept) {
         count(DataEvent.RESTORES);
         Set<Partition> old = beforeReformat;
         if (old != null) {
@@ -337,7 +337,7 @@ public final class SimData {
         lostHistory.clear();
         forEachWrittenCopy((partition, id) -> {
             if (image.partition(partition.resourceId(), partition.number()).isEmpty()
-                    && !awaitsPrepare.test(partition, id)) {
+                    && !isNotKept.test(partition, id)) {
                 keep(partition, id);
             }
         });
