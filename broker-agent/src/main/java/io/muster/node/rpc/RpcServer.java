@@ -26,6 +26,8 @@ import io.muster.shaded.io.netty.channel.ChannelOption;
 import io.muster.shaded.io.netty.channel.ServerChannel;
 import io.muster.shaded.io.netty.channel.group.ChannelGroup;
 import io.muster.shaded.io.netty.channel.group.DefaultChannelGroup;
+import io.muster.shaded.io.netty.handler.codec.http2.Http2Error;
+import io.muster.shaded.io.netty.handler.codec.http2.Http2Exception;
 import io.muster.shaded.io.netty.util.concurrent.FutureListener;
 import io.muster.shaded.io.netty.util.concurrent.ImmediateEventExecutor;
 import io.muster.task.Threads;
@@ -43,6 +45,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.logging.Logger;
 
 /**
  * The node's gRPC server, with the standard health service next to the node's own. Thread-safe.
@@ -61,6 +64,16 @@ public final class RpcServer implements AutoCloseable {
      * memory is freed. A ping that arrived then would stay unread, and turn the FIN that proof of death needs into a reset.
      */
     private static final int KEEP_ALIVE_S = 2 * Channels.KEEP_ALIVE_S + 5;
+
+    /** The field keeps the filter, because the JDK forgets a logger that nobody refers to. */
+    private static final Logger STREAM_LOG =
+            Logger.getLogger(NettyServerBuilder.class.getPackageName() + ".NettyServerHandler");
+
+    static {
+        // gRPC would warn, with a stack trace, about a client that disconnects before its reply is sent.
+        STREAM_LOG.setFilter(
+                record -> !(record.getThrown() instanceof Http2Exception e && e.error() == Http2Error.STREAM_CLOSED));
+    }
 
     private final Server server;
     private final ExecutorService executor = threads();

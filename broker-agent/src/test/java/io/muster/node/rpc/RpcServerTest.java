@@ -16,6 +16,8 @@ import io.muster.rpc.v1.AdminServiceGrpc;
 import io.muster.rpc.v1.CreateResourceReply;
 import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.ResourceInfo;
+import io.muster.shaded.io.grpc.netty.NettyServerBuilder;
+import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -28,11 +30,18 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
+import java.util.logging.StreamHandler;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RpcServerTest {
     private static final byte[] EMPTY_SETTINGS_FRAME = {0, 0, 0, 4, 0, 0, 0, 0, 0};
+    private static final byte[] NO_WINDOW_SETTINGS_FRAME = {0, 0, 6, 4, 0, 0, 0, 0, 0, 0, 4, 0, 0, 0, 0};
+    private static final byte[] EMPTY_REQUEST_FRAME = {0, 0, 5, 0, 1, 0, 0, 0, 1, 0, 0, 0, 0, 0};
+    private static final byte[] PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
+    private static final int HEADERS_TYPE = 1;
     private static final int PING_TYPE = 6;
 
     private final AtomicBoolean ready = new AtomicBoolean(true);
@@ -96,11 +105,11 @@ class RpcServerTest {
             long startNs = System.nanoTime();
             client.connect(server.address());
             client.setSoTimeout(60_000);
-            client.getOutputStream().write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+            client.getOutputStream().write(PREFACE);
             client.getOutputStream().write(EMPTY_SETTINGS_FRAME);
             DataInputStream in = new DataInputStream(client.getInputStream());
 
-            skipToPing(in);
+            skipTo(PING_TYPE, in);
 
             assertThat(Duration.ofNanos(System.nanoTime() - startNs))
                     .isGreaterThan(Duration.ofSeconds(2L * Channels.KEEP_ALIVE_S + Channels.KEEP_ALIVE_TIMEOUT_S));
@@ -109,13 +118,59 @@ class RpcServerTest {
         }
     }
 
+    @Test
+    void aClientThatLeavesBeforeItsReplyIsSentCausesNoWarning() throws IOException {
+        var warnings = new ByteArrayOutputStream();
+        var handler = new StreamHandler(warnings, new SimpleFormatter());
+        Logger grpc = Logger.getLogger(NettyServerBuilder.class.getPackageName());
+        grpc.addHandler(handler);
+        try (RpcServer server = open(EventLoops.shared())) {
+            try (Socket client = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
+                client.setSoTimeout(30_000);
+                for (byte[] bytes :
+                        List.of(PREFACE, NO_WINDOW_SETTINGS_FRAME, healthCheckFrame(), EMPTY_REQUEST_FRAME)) {
+                    client.getOutputStream().write(bytes);
+                }
+                skipTo(HEADERS_TYPE, new DataInputStream(client.getInputStream()));
+            }
+
+            await().during(Duration.ofMillis(500)).untilAsserted(() -> {
+                handler.flush();
+                assertThat(warnings.toString(StandardCharsets.UTF_8)).doesNotContain("Stream Error");
+            });
+        } finally {
+            grpc.removeHandler(handler);
+        }
+    }
+
+    /** The headers of stream 1, as HPACK literals. */
+    private static byte[] healthCheckFrame() {
+        var frame = new ByteArrayOutputStream();
+        frame.writeBytes(new byte[] {0, 0, 0, HEADERS_TYPE, 4, 0, 0, 0, 1});
+        for (String header : List.of(
+                ":method POST",
+                ":scheme http",
+                ":path /grpc.health.v1.Health/Check",
+                "content-type application/grpc",
+                "te trailers")) {
+            frame.write(0);
+            for (String text : header.split(" ", -1)) {
+                frame.write(text.length());
+                frame.writeBytes(text.getBytes(StandardCharsets.US_ASCII));
+            }
+        }
+        byte[] bytes = frame.toByteArray();
+        bytes[2] = (byte) (bytes.length - 9);
+        return bytes;
+    }
+
     /** An HTTP/2 frame starts with three bytes of length, the type, the flags and four bytes of stream id. */
-    private static void skipToPing(DataInputStream in) throws IOException {
+    private static void skipTo(int type, DataInputStream in) throws IOException {
         int lengthAndType;
         do {
             lengthAndType = in.readInt();
             in.skipNBytes(5 + (lengthAndType >>> 8));
-        } while ((lengthAndType & 0xff) != PING_TYPE);
+        } while ((lengthAndType & 0xff) != type);
     }
 
     @Test
