@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.muster.Muster;
+import io.muster.Workloads;
 import io.muster.testkit.process.NodeHosts;
 import java.io.IOException;
 import java.net.URI;
@@ -14,12 +16,16 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.stream.Collectors;
 import jdk.jfr.consumer.RecordingFile;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +38,10 @@ class PrometheusIT {
 
     private final HttpClient http = HttpClient.newHttpClient();
     private String api = "";
+    private String jobMetrics = "";
+
+    @AutoClose("shutdownNow")
+    private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor();
 
     @Test
     void everyQueryFindsItsSeriesAndADeadVoterRaisesAlerts() throws Exception {
@@ -42,17 +52,19 @@ class PrometheusIT {
                 new HashMap<>(Certificates.issue(dir.resolve("certificates"), 3, NodeHosts.LOOPBACK)
                         .settings());
         settings.put("security.mode", "permissive");
-        try (ProcessCluster cluster = ProcessCluster.start(dir, 3, 0, List.of(), settings)) {
+        try (ProcessCluster cluster = ProcessCluster.start(dir, 3, 0, List.of(), settings);
+                Muster _ = joinWithAJob(cluster)) {
             api = "127.0.0.1:" + cluster.freePort();
             Files.writeString(dir.resolve("prometheus.yml"), """
                     global: {scrape_interval: 2s, evaluation_interval: 2s}
                     rule_files: ['%s']
-                    scrape_configs: [{job_name: muster, static_configs: [{targets: %s}]}]
+                    scrape_configs: [{job_name: muster, static_configs: [{targets: %s}, {targets: ['%s']}]}]
                     """.formatted(
                             rules,
                             cluster.nodes().stream()
                                     .map(node -> "'127.0.0.1:" + node.httpPort() + "'")
-                                    .toList()));
+                                    .toList(),
+                            jobMetrics));
             Process prometheus = Script.of(
                             dir,
                             "exec prometheus --config.file=prometheus.yml --storage.tsdb.path=series --web.listen-address="
@@ -78,6 +90,22 @@ class PrometheusIT {
                 prometheus.destroyForcibly().waitFor();
             }
         }
+    }
+
+    /** Only a broker that leads a job has the metrics of jobs. */
+    private Muster joinWithAJob(ProcessCluster cluster) {
+        jobMetrics = "127.0.0.1:" + cluster.freePort();
+        return Muster.builder()
+                .set("node.id", "4")
+                .set("process.roles", "broker")
+                .set("log.dir", dir.resolve("job-runner").toString())
+                .set("listener", "127.0.0.1:" + cluster.freePort())
+                .set("http.listener", jobMetrics)
+                .set("controller.quorum.bootstrap.servers", cluster.bootstrap())
+                .formatIfBlank(ProcessCluster.CLUSTER_ID)
+                .shutdownHook(false)
+                .singleton("report", Workloads.periodic(scheduler, Duration.ofSeconds(1), ownership -> {}))
+                .join();
     }
 
     private static List<String> dashboardQueries() throws IOException {
