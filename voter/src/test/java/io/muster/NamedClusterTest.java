@@ -209,6 +209,8 @@ class NamedClusterTest implements Workload {
         Answers.await(listing.admin().changeVoters(add));
         listing.kill();
         FileTree.delete(dir.resolve("1"));
+        // Before that, the blank node would ask the dead leader to add it.
+        await().atMost(SOON).until(() -> describe(2).getControllerId() < 0);
         join(node(1, 2));
 
         await().atMost(SOON).until(() -> describe(1).getVoterWaits().contains("exists"));
