@@ -207,6 +207,7 @@ class NamedClusterTest implements Workload {
         Muster listing = join(node(1, 2));
         assertThat(listing.awaitUnfenced(SOON)).isTrue();
         Answers.await(listing.admin().changeVoters(add));
+        await().atMost(SOON).until(() -> describe(2).getControllerId() == 1);
         listing.kill();
         FileTree.delete(dir.resolve("1"));
         // Before that, the blank node would ask the dead leader to add it.
