@@ -26,7 +26,7 @@ public final class HeadlineFigures {
     public static void main(String[] args) throws IOException, InterruptedException {
         Path muster = Path.of(args[0]);
         int runs = Integer.parseInt(args[1]);
-        Table.header("fault", "command", "served again, ms", "with `fenced`, ms");
+        Table.header("fault", "command", "served again, ms", "token-fenced, ms");
         for (Scenario scenario : SCENARIOS) {
             List<JsonObject> reports = new ArrayList<>();
             for (int run = 0; run < runs; run++) {

@@ -58,7 +58,7 @@ public final class EmbeddedFailover implements AutoCloseable {
         EmbeddedFailover cluster = new EmbeddedFailover(Path.of(args[0]), args[2]);
         try (cluster) {
             cluster.form(SPEC);
-            Table.header("fault", "served again, ms", "with `fenced`, ms");
+            Table.header("fault", "served again, ms", "token-fenced, ms");
             cluster.printRow("silent death of a broker (SIGSTOP)", runs, "STOP", false);
             // After a kill the two resources move at different times, so their calls of lead do not compete.
             cluster.create(Members.SECOND_RESOURCE, SPEC.tokenFenced());

@@ -23,9 +23,9 @@ final class PeerFigures {
     /** A row of the table. */
     enum Figure {
         MEMBER_KILL("kill -9 of a member: gap, ms"),
-        FENCED_MEMBER_KILL("kill -9 of a member, with `fenced`: gap, ms"),
+        FENCED_MEMBER_KILL("kill -9 of a member, token-fenced: gap, ms"),
         COORDINATOR_KILL("kill -9 of the coordinator's node: gap, ms"),
-        FENCED_COORDINATOR_KILL("kill -9 of the coordinator's node, with `fenced`: gap, ms"),
+        FENCED_COORDINATOR_KILL("kill -9 of the coordinator's node, token-fenced: gap, ms"),
         RESTART("orderly restart of a member: gap, ms"),
         LONG_PAUSE("SIGSTOP for 10 s: gap, ms"),
         LONG_PAUSE_TWO_OWNERS("SIGSTOP for 10 s: partitions with two owners"),
