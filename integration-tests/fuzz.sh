@@ -13,7 +13,7 @@ work=$(pwd)/integration-tests/target/fuzz
 mkdir -p "$work"
 mvn -B -ntp -q test-compile -pl integration-tests -am
 jazzer=com.code-intelligence:jazzer:0.30.0
-mvn -B -ntp -q org.apache.maven.plugins:maven-dependency-plugin:3.9.0:get -Dartifact=$jazzer
+mvn -B -ntp -q -N dependency:get -Dartifact=$jazzer
 repository=${MAVEN_REPOSITORY:-$HOME/.m2/repository}
 home=$(find cli/target -maxdepth 2 -name lib -path '*/muster-*' | head -n 1)
 [[ -n $home ]] || { echo "build the distribution first: mvn package" >&2; exit 1; }
