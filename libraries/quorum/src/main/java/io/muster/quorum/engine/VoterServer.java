@@ -12,9 +12,12 @@ import io.muster.quorum.wire.PeerChannels;
 import io.muster.quorum.wire.QuorumMembers;
 import io.muster.quorum.wire.RaftLoops;
 import io.muster.quorum.wire.RatisIds;
+import io.muster.quorum.wire.RatisReflection;
 import io.muster.security.TransportSecurity;
 import io.muster.task.SharedThreads;
+import io.muster.task.Waits;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -37,6 +40,8 @@ import org.apache.ratis.server.storage.RaftStorage;
 final class VoterServer implements AutoCloseable {
     private static final SafeLogger LOG = SafeLogger.of(VoterServer.class);
     private static final long CLOSE_AID_INTERVAL_MS = 2;
+    /** The wait for a division that closes itself. It may be stuck on a disk that has failed. */
+    private static final Duration SELF_CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     private final RaftServer server;
     private final RaftLoops loops;
@@ -48,6 +53,8 @@ final class VoterServer implements AutoCloseable {
     private final QuorumGuard guard;
     /** What Ratis needs, again and again, to finish its close promptly. */
     private final List<Runnable> closeAids = new CopyOnWriteArrayList<>();
+    /** Opens when the started division has released its directory. */
+    private volatile CountDownLatch divisionClosed = new CountDownLatch(0);
 
     private VoterServer(
             RaftServer server,
@@ -139,6 +146,7 @@ final class VoterServer implements AutoCloseable {
         closeAids.add(new UpdaterStop(division)::stopIfFailed);
         rules.attach(division, own);
         DivisionBean.startWithout(server, division);
+        divisionClosed = (CountDownLatch) RatisReflection.part(division, "closeFinishedLatch");
         closeAids.add(new LogWorkerStop(division)::wakeIfStopping);
         members.follow(division);
         rules.start();
@@ -165,7 +173,13 @@ final class VoterServer implements AutoCloseable {
         closeAids.forEach(Runnable::run);
         SharedThreads.BLOCKING.execute(() -> aidUntil(closed));
         try {
-            server.close();
+            server.close(); // skips a division that has begun to close itself, as after a disk error
+            if (!Waits.uninterruptibly(divisionClosed, Waits.deadlineNs(SELF_CLOSE_TIMEOUT))) {
+                LOG.warn(
+                        "Ratis did not release this voter's directory within {} s. If the next start finds it locked,"
+                                + " restart the process.",
+                        SELF_CLOSE_TIMEOUT.toSeconds());
+            }
         } catch (IOException | RuntimeException e) {
             LOG.debug("The quorum did not close cleanly", e);
         } finally {

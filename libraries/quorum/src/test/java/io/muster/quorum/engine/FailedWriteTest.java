@@ -159,20 +159,25 @@ class FailedWriteTest {
         assertThat(node.listener.failures).singleElement().asString().contains("committed entries");
     }
 
-    /** A failed updater closes the division itself. If it were stopped meanwhile, it would wait for its own end. */
+    /**
+     * A failed updater closes the division itself, and has the directory until then. If it were stopped meanwhile, it would wait for its own end.
+     */
     @Test
-    void aCloseThatTheFailedUpdaterHasBegunEnds() throws Exception {
+    void closeWaitsForTheCloseThatTheFailedUpdaterHasBegun() throws Exception {
         Node node = quorum.start(1);
         var division = node.log.division();
         var unused = block(node.storage.bootstrappedMark());
+        var closing = new Thread(() -> quorum.stop(1));
 
         synchronized (RatisReflection.part(division, "jmxAdapter")) { // the first step of that close
             first.append(null, -1, entries(first, 0, 1));
             commitWithoutWaiting(entry(first, 1));
             await().until(() -> division.getInfo().getLifeCycleState() == LifeCycle.State.CLOSING);
-            quorum.stop(1);
+            closing.start();
+            assertThat(closing.join(Duration.ofSeconds(2))).isFalse();
         }
 
+        await().until(() -> !closing.isAlive());
         await().until(() -> division.getInfo().getLifeCycleState() == LifeCycle.State.CLOSED);
     }
 
