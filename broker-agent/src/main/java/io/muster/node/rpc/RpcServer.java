@@ -45,6 +45,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.logging.Level;
 import java.util.logging.Logger;
 
 /**
@@ -70,9 +71,7 @@ public final class RpcServer implements AutoCloseable {
             Logger.getLogger(NettyServerBuilder.class.getPackageName() + ".NettyServerHandler");
 
     static {
-        // gRPC would warn, with a stack trace, about a client that disconnects before its reply is sent.
-        STREAM_LOG.setFilter(
-                record -> !(record.getThrown() instanceof Http2Exception e && e.error() == Http2Error.STREAM_CLOSED));
+        omitDepartedClients(STREAM_LOG);
     }
 
     private final Server server;
@@ -292,5 +291,14 @@ public final class RpcServer implements AutoCloseable {
 
     private static void closeSocket(Channel connection) {
         connection.unsafe().close(connection.voidPromise());
+    }
+
+    /** gRPC would warn, with a stack trace, about a client that disconnects before its reply is sent. The application's own filter stays. */
+    static void omitDepartedClients(Logger log) {
+        if (log.getFilter() == null) {
+            log.setFilter(record -> !(record.getLevel().equals(Level.WARNING)
+                    && record.getThrown() instanceof Http2Exception e
+                    && e.error() == Http2Error.STREAM_CLOSED));
+        }
     }
 }

@@ -17,6 +17,8 @@ import io.muster.rpc.v1.CreateResourceReply;
 import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.ResourceInfo;
 import io.muster.shaded.io.grpc.netty.NettyServerBuilder;
+import io.muster.shaded.io.netty.handler.codec.http2.Http2Error;
+import io.muster.shaded.io.netty.handler.codec.http2.Http2Exception;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -30,6 +32,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.logging.Filter;
+import java.util.logging.Level;
+import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
 import java.util.logging.StreamHandler;
@@ -141,6 +146,28 @@ class RpcServerTest {
         } finally {
             grpc.removeHandler(handler);
         }
+    }
+
+    @Test
+    void aDepartedClientStillShowsInTheDebugLog() {
+        Logger log = Logger.getAnonymousLogger();
+        var debug = new LogRecord(Level.FINE, "Stream Error");
+        debug.setThrown(new Http2Exception(Http2Error.STREAM_CLOSED));
+
+        RpcServer.omitDepartedClients(log);
+
+        assertThat(log.getFilter().isLoggable(debug)).isTrue();
+    }
+
+    @Test
+    void theApplicationKeepsItsOwnLogFilter() {
+        Logger log = Logger.getAnonymousLogger();
+        Filter own = record -> true;
+        log.setFilter(own);
+
+        RpcServer.omitDepartedClients(log);
+
+        assertThat(log.getFilter()).isSameAs(own);
     }
 
     /** The headers of stream 1, as HPACK literals. */
