@@ -7,6 +7,7 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
@@ -21,6 +22,7 @@ final class Ledger {
 
     private final Map<Integer, Ownership> owners = new TreeMap<>();
     private final List<Ownership> running = new ArrayList<>();
+    private final Set<Ownership> periodicRuns = ConcurrentHashMap.newKeySet();
     private final Map<Ownership, BitSet> states = new HashMap<>();
     private final BitSet acknowledged = new BitSet();
     private final Map<Measure, List<String>> harms = new EnumMap<>(Measure.class);
@@ -43,11 +45,22 @@ final class Ledger {
         states.put(
                 ownership, (BitSet) states.getOrDefault(previous, new BitSet()).clone());
         running.stream()
-                .filter(other -> other.partition().equals(ownership.partition()))
+                .filter(other -> other.partition().equals(ownership.partition()) && !isContinued(other, ownership))
                 .findAny()
-                .ifPresent(other -> suffered(
-                        Measure.OVERLAPS,
-                        "an action of " + other + " overlaps its successor on node " + ownership.nodeId()));
+                .ifPresent(other -> overlaps(other, ownership));
+    }
+
+    /** A periodic run continues if its lease returns in time, and its node leads again in the same epoch (docs/ownership.md). */
+    private boolean isContinued(Ownership earlier, Ownership next) {
+        return periodicRuns.contains(earlier)
+                && !earlier.equals(next)
+                && earlier.partition().equals(next.partition())
+                && earlier.nodeId() == next.nodeId()
+                && earlier.epoch() == next.epoch();
+    }
+
+    private void overlaps(Ownership earlier, Ownership next) {
+        suffered(Measure.OVERLAPS, "an action of " + earlier + " overlaps its successor on node " + next.nodeId());
     }
 
     /** The valid ownerships, by partition. */
@@ -72,6 +85,16 @@ final class Ledger {
                 end(ownership);
             }
         }));
+    }
+
+    /** Like {@link #guarded}, for the run of a periodic job. If it is continued, only an action of the new ownership overlaps it. */
+    void periodicRun(Ownership ownership, Node.Step body) throws Exception {
+        periodicRuns.add(ownership);
+        try {
+            guarded(ownership, body);
+        } finally {
+            periodicRuns.remove(ownership);
+        }
     }
 
     /** Runs a callback of a hand-over, which the next owner must not overlap either. */
@@ -99,6 +122,10 @@ final class Ledger {
     }
 
     private synchronized void begin(Ownership ownership, long arrivedNs) {
+        running.stream()
+                .filter(other -> isContinued(other, ownership))
+                .findAny()
+                .ifPresent(other -> overlaps(other, ownership));
         running.add(ownership);
         long waitedNs = System.nanoTime() - arrivedNs;
         if (waitedNs > BLOCKED_NS) {
