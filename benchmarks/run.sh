@@ -44,11 +44,12 @@ fi
 source benchmarks/common.sh
 make_class_archive
 
+native=--enable-native-access=ALL-UNNAMED
 # A measuring process shares the processors with the nodes, so it does without the optimising compiler.
-observer=(-Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1)
+observer=("$native" -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1)
 
 bench() { # bench MAIN ARGS...
-    "$java" -Xmx2g -cp "$class_path" "io.muster.bench.$1" "${@:2}"
+    "$java" "$native" -Xmx2g -cp "$class_path" "io.muster.bench.$1" "${@:2}"
 }
 
 observe() { # observe MAIN ARGS...
@@ -97,7 +98,7 @@ for part in "${parts[@]}"; do
         large | idle | start | jars) "benchmarks/$part.sh" ;;
         breadth)
             read -ra sizes <<<"${SIZES:-300 100 25 3000}"
-            "$java" -Xmx2g -XX:+UseG1GC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m \
+            "$java" "$native" -Xmx2g -XX:+UseG1GC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m \
                 -cp "$class_path" io.muster.bench.breadth.Breadth "${sizes[@]}"
             ;;
         check) bench OwnershipCheck 2000000 ;;
