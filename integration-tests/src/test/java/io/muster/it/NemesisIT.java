@@ -1,6 +1,7 @@
 package io.muster.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.SoftAssertions.assertSoftly;
 
 import io.muster.client.transport.Channels;
 import io.muster.error.MusterException;
@@ -241,9 +242,11 @@ class NemesisIT {
         if (Boolean.getBoolean("muster.nemesis.diary")) {
             System.out.println(probe.explainLongestGap(nemesis.periods()));
         }
-        assertThat(violations).as(summary).isEmpty();
-        assertThat(defects).as(summary).isEmpty();
-        assertThat(nemesis.surprises()).as(summary).isEmpty();
+        assertSoftly(all -> {
+            all.assertThat(violations).as(summary).isEmpty();
+            all.assertThat(defects).as(summary).isEmpty();
+            all.assertThat(nemesis.surprises()).as(summary).isEmpty();
+        });
     }
 
     /** Returns the number of committed batches. */

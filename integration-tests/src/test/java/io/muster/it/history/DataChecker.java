@@ -52,7 +52,7 @@ public final class DataChecker {
         for (Batch batch : log.batches()) {
             Applied applied = image.apply(batch);
             checker.checkBatch(
-                    applied, uncleanRequests.contains(batch.getCause().getRequestId()));
+                    applied, uncleanRequests.contains(batch.getCause().getRequestId()), events);
             image = applied.after();
         }
         checker.checkEvents(events);
@@ -74,7 +74,7 @@ public final class DataChecker {
         return checker.violations;
     }
 
-    private void checkBatch(Applied applied, boolean isUncleanElection) {
+    private void checkBatch(Applied applied, boolean isUncleanElection, List<DataEvent> events) {
         for (ImageDelta.PartitionChange change : applied.delta().partitions()) {
             PartitionState before = change.before();
             PartitionState after = change.after();
@@ -87,7 +87,10 @@ public final class DataChecker {
                         .add(new Election(applied.offset(), before));
             }
             if (after.readyCount() == 0
-                    && IntStream.of(before.readyBrokers()).anyMatch(id -> !hasNewDirectory(applied, id))) {
+                    && IntStream.of(before.readyBrokers())
+                            .anyMatch(id -> !hasNewDirectory(applied, id)
+                                    && !(after.isMissing(id)
+                                            && isOnlyElected(after.name(), applied.offset(), events)))) {
                 violations.add(new Violation(
                         Rule.LAST_COPY_KEPT,
                         "%s lost its last ready replica at offset %d: %s"
@@ -97,6 +100,21 @@ public final class DataChecker {
                                         applied.batch().getCause().getSentence())));
             }
         }
+    }
+
+    /**
+     * True if nobody has led since an unclean election. Its broker is then ready without a successful {@code prepare}, so it may have no files,
+     * and its next process must wait for consent again (docs/replication.md#missing-files).
+     */
+    private boolean isOnlyElected(String partition, long offset, List<DataEvent> events) {
+        long lastLed = events.stream()
+                .filter(event ->
+                        event.kind() == DataEvent.Kind.LED && event.partition().equals(partition))
+                .mapToLong(DataEvent::number)
+                .filter(epoch -> epoch < offset)
+                .max()
+                .orElse(-1);
+        return electionsBetween(partition, lastLed, offset).findAny().isPresent();
     }
 
     private static boolean hasNewDirectory(Applied applied, int id) {

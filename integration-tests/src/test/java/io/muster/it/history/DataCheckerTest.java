@@ -146,6 +146,37 @@ class DataCheckerTest {
     }
 
     @Test
+    void aBrokerRestartsWithoutFilesBeforeItHasLedByAnUncleanElection() {
+        append(UNCLEAN, partition(3, 0b100, 1, 2, 3));
+        append("", withoutFiles(0b100, 1, 2, 3));
+        leadAndRepair(1, append(UNCLEAN, partition(1, 0b01, 1, 2)));
+        assertBroken();
+    }
+
+    @Test
+    void theFilesOfAnUncleanLeaderAreDeclaredMissing() {
+        event(Kind.LED, 2, append(UNCLEAN, partition(2, 0b10, 1, 2)));
+        append("", withoutFiles(0b10, 1, 2));
+        leadAndRepair(1, append(UNCLEAN, partition(1, 0b01, 1, 2)));
+        assertBroken(Rule.LAST_COPY_KEPT);
+    }
+
+    @Test
+    void theFilesOfTheLastReadyReplicaAreDeclaredMissing() {
+        append("", withoutFiles(0b01, 1, 2));
+        leadAndRepair(2, append(UNCLEAN, partition(2, 0b10, 1, 2)));
+        assertBroken(Rule.LAST_COPY_KEPT);
+    }
+
+    @Test
+    void theReplicaOfAnUncleanElectionIsForgotten() {
+        append(UNCLEAN, partition(2, 0b10, 1, 2));
+        append("", partition(NOBODY, 0b00, 1, 2));
+        leadAndRepair(1, append(UNCLEAN, partition(1, 0b01, 1, 2)));
+        assertBroken(Rule.LAST_COPY_KEPT);
+    }
+
+    @Test
     void theLastReadyReplicaGoesWithItsDisk() {
         delete(Kind.DISK_LOST, 1);
         append("", state(1, BrokerState.FENCED), partition(NOBODY, 0b01, 1, 2));
@@ -251,12 +282,19 @@ class DataCheckerTest {
                         .setState(state));
     }
 
+    private static Record.Builder withoutFiles(int missingMask, Integer... replicas) {
+        Record.Builder record = partition(NOBODY, 0, replicas);
+        record.getPartitionChangesBuilder().setMissingMasks(0, missingMask);
+        return record;
+    }
+
     private static Record.Builder partition(int leader, int readyMask, Integer... replicas) {
         return Record.newBuilder()
                 .setPartitionChanges(PartitionChangesRecord.newBuilder()
                         .addSlotDeltas(0)
                         .addLeaders(leader)
                         .addReadyMasks(readyMask)
+                        .addMissingMasks(0)
                         .addAllReplicas(List.of(replicas))
                         .addReplicaCounts(replicas.length));
     }
