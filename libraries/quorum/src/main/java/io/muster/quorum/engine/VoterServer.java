@@ -176,7 +176,7 @@ final class VoterServer implements AutoCloseable {
             server.close(); // skips a division that has begun to close itself, as after a disk error
             if (!Waits.uninterruptibly(divisionClosed, Waits.deadlineNs(SELF_CLOSE_TIMEOUT))) {
                 LOG.warn(
-                        "Ratis did not release this voter's directory within {} s. If the next start finds it locked,"
+                        "Ratis did not finish closing within {} s. If the next start finds the directory locked,"
                                 + " restart the process.",
                         SELF_CLOSE_TIMEOUT.toSeconds());
             }
