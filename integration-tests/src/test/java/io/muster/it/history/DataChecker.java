@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  */
 public final class DataChecker {
     /** An unclean election, and the state of the partition before it. */
-    private record Election(long offset, PartitionState before) {}
+    private record Election(long offset, int leader, PartitionState before) {}
 
     private final List<Violation> violations = new ArrayList<>();
     private final Map<String, List<Election>> uncleanElections = new HashMap<>();
@@ -84,13 +84,13 @@ public final class DataChecker {
             if (isUncleanElection) {
                 uncleanElections
                         .computeIfAbsent(after.name(), name -> new ArrayList<>())
-                        .add(new Election(applied.offset(), before));
+                        .add(new Election(applied.offset(), after.leader(), before));
             }
             if (after.readyCount() == 0
                     && IntStream.of(before.readyBrokers())
                             .anyMatch(id -> !hasNewDirectory(applied, id)
                                     && !(after.isMissing(id)
-                                            && isOnlyElected(after.name(), applied.offset(), events)))) {
+                                            && wasElectedWithoutFiles(after.name(), id, applied.offset(), events)))) {
                 violations.add(new Violation(
                         Rule.LAST_COPY_KEPT,
                         "%s lost its last ready replica at offset %d: %s"
@@ -103,18 +103,28 @@ public final class DataChecker {
     }
 
     /**
-     * True if nobody has led since an unclean election. Its broker is then ready without a successful {@code prepare}, so it may have no files,
-     * and its next process must wait for consent again (docs/replication.md#missing-files).
+     * True if the broker has no copy, and an unclean election since the last {@code lead} has chosen it. It is then ready without a successful
+     * {@code prepare}, and its next process must wait for consent again (docs/replication.md#missing-files).
      */
-    private boolean isOnlyElected(String partition, long offset, List<DataEvent> events) {
-        long lastLed = events.stream()
-                .filter(event ->
-                        event.kind() == DataEvent.Kind.LED && event.partition().equals(partition))
-                .mapToLong(DataEvent::number)
-                .filter(epoch -> epoch < offset)
-                .max()
-                .orElse(-1);
-        return electionsBetween(partition, lastLed, offset).findAny().isPresent();
+    private boolean wasElectedWithoutFiles(String partition, int broker, long offset, List<DataEvent> events) {
+        long lastLed = -1;
+        boolean hasCopy = false;
+        for (DataEvent event : events) {
+            if (!event.partition().equals(partition)) {
+                continue;
+            }
+            if (event.kind() == DataEvent.Kind.LED) {
+                if (event.number() >= offset) {
+                    break;
+                }
+                lastLed = event.number();
+                hasCopy = event.copies().containsKey(broker);
+            } else if (event.broker() == broker) {
+                hasCopy = event.kind() != DataEvent.Kind.DROPPED && event.kind() != DataEvent.Kind.DISK_LOST;
+            }
+        }
+        return !hasCopy
+                && electionsBetween(partition, lastLed, offset - 1).anyMatch(election -> election.leader() == broker);
     }
 
     private static boolean hasNewDirectory(Applied applied, int id) {

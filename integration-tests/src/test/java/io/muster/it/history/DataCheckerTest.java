@@ -155,8 +155,19 @@ class DataCheckerTest {
 
     @Test
     void theFilesOfAnUncleanLeaderAreDeclaredMissing() {
-        event(Kind.LED, 2, append(UNCLEAN, partition(2, 0b10, 1, 2)));
-        append("", withoutFiles(0b10, 1, 2));
+        copy(1, 3);
+        event(Kind.COPIED, 3, 0);
+        append(UNCLEAN, partition(3, 0b100, 1, 2, 3));
+        append("", withoutFiles(0b100, 1, 2, 3));
+        leadAndRepair(1, append(UNCLEAN, partition(1, 0b01, 1, 2)));
+        assertBroken(Rule.LAST_COPY_KEPT);
+    }
+
+    @Test
+    void aReplicaWithoutFilesBecomesReadyBesideAnUncleanLeader() {
+        append(UNCLEAN, partition(2, 0b110, 1, 2, 3));
+        append("", partition(NOBODY, 0b100, 1, 2, 3));
+        append("", withoutFiles(0b100, 1, 2, 3));
         leadAndRepair(1, append(UNCLEAN, partition(1, 0b01, 1, 2)));
         assertBroken(Rule.LAST_COPY_KEPT);
     }
@@ -170,8 +181,8 @@ class DataCheckerTest {
 
     @Test
     void theReplicaOfAnUncleanElectionIsForgotten() {
-        append(UNCLEAN, partition(2, 0b10, 1, 2));
-        append("", partition(NOBODY, 0b00, 1, 2));
+        append(UNCLEAN, partition(3, 0b100, 1, 2, 3));
+        append("", partition(NOBODY, 0b000, 1, 2, 3));
         leadAndRepair(1, append(UNCLEAN, partition(1, 0b01, 1, 2)));
         assertBroken(Rule.LAST_COPY_KEPT);
     }
