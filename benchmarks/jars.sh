@@ -18,8 +18,13 @@ for path in libraries/client broker-agent voter packaging/embedded; do
     mvn -B -q "${project[@]}" dependency:tree -Dscope=runtime "-DoutputFile=$tree" >&2
     jars=("$path/target/muster-$module-$version.jar")
     while IFS=: read -r _ artifact _ its_version _; do
-        jar=$dist/lib/$artifact-$its_version.jar
-        if [[ -e $jar ]]; then jars+=("$jar"); fi # the others are relocated into the jar of the broker agent
+        jar=$artifact-$its_version.jar
+        case $artifact in
+            # The distribution has these in one jar, without Ratis's own gRPC.
+            muster-quorum) jars+=("libraries/quorum/target/$jar") ;;
+            ratis-*) jars+=("${MAVEN_REPOSITORY:-$HOME/.m2/repository}/org/apache/ratis/$artifact/$its_version/$jar") ;;
+            *) if [[ -e $dist/lib/$jar ]]; then jars+=("$dist/lib/$jar"); fi ;; # the others are relocated into the jar of the broker agent
+        esac
     done < <(grep -E ':(compile|runtime)$' "$tree")
     bytes=$(cat "${jars[@]}" | wc -c)
     printf "| \`muster-%s\` | %d | %d MB |\n" "$module" "${#jars[@]}" $(((bytes + 500000) / 1000000))
