@@ -15,7 +15,9 @@ public final class ManyBrokers {
     static final String GRACE_PERIOD = "broker.lease.grace.ms=30000";
 
     private static final int REPLICAS = 3;
-    private static final Duration WARM_UP = Duration.ofSeconds(15);
+    /** The JIT compiler catches up only once the cores are free again. */
+    private static final Duration WARM_UP = Duration.ofSeconds(45);
+
     private static final Duration IDLE = Duration.ofSeconds(10);
     /** More than two session timeouts. */
     private static final Duration AFTER_KILL = Duration.ofSeconds(8);
