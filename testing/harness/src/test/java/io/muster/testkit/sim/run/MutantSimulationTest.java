@@ -482,7 +482,7 @@ class MutantSimulationTest {
                         }),
                 Arguments.of(
                         "a prepare under an earlier leader still counts",
-                        from(34).only(
+                        from(99).only(
                                         SimFeature.DURABLE,
                                         FaultKind.SLOW_NETWORK,
                                         FaultKind.LAGGING_VOTER,
@@ -569,7 +569,7 @@ class MutantSimulationTest {
                 Set.of(OperatorCommand.FENCE));
         search(
                 "a later piece trusts an old expiry of a lease",
-                6,
+                33,
                 "invariant 5:",
                 seed -> new SimPlan(new ClusterShape(2L * seed, 3, 3, false, 500, 300_000), mix, 3000, 2000),
                 deciding(DecisionBugs.TRUSTS_AN_OLD_EXPIRY));
