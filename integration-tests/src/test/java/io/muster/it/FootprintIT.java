@@ -61,7 +61,7 @@ class FootprintIT {
             cluster.awaitUnfenced(1, 2, 3);
             cluster.awaitCanStop(controller.id());
 
-            for (Socket reader : stalledReaders(controller)) {
+            for (Socket reader : stalledReaders(cluster, controller)) {
                 reader.close();
             }
 
@@ -158,19 +158,31 @@ class FootprintIT {
     }
 
     /** Each gets a response of megabytes, and does not read it. */
-    private static List<Socket> stalledReaders(NodeProcess node) throws IOException {
+    private static List<Socket> stalledReaders(ProcessCluster cluster, NodeProcess node) {
         List<Socket> readers = new ArrayList<>();
         for (int i = 0; i < STALLED_READERS; i++) {
-            Socket reader = new Socket();
-            readers.add(reader);
-            reader.setReceiveBufferSize(4_096);
-            reader.connect(new InetSocketAddress(node.host(), node.httpPort()));
-            reader.getOutputStream()
-                    .write("GET /routes HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
-            assertThat(new String(reader.getInputStream().readNBytes(12), StandardCharsets.US_ASCII))
-                    .isEqualTo("HTTP/1.1 200");
+            cluster.awaitThat("reader " + i + " is admitted", () -> tryToStall(node, readers));
         }
         return readers;
+    }
+
+    /** Leaderships are still moving, so the earlier readers may hold as many old routes as a node keeps, for 30 s. */
+    private static boolean tryToStall(NodeProcess node, List<Socket> readers) throws IOException {
+        Socket reader = new Socket();
+        reader.setReceiveBufferSize(4_096);
+        reader.connect(new InetSocketAddress(node.host(), node.httpPort()));
+        reader.getOutputStream()
+                .write("GET /routes HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+        String status = new String(reader.getInputStream().readNBytes(12), StandardCharsets.US_ASCII);
+        if (status.equals("HTTP/1.1 200")) {
+            return readers.add(reader);
+        }
+        try (reader) {
+            String reply = status + new String(reader.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+            System.out.println("Reader " + readers.size() + " was refused");
+            assertThat(reply).startsWith("HTTP/1.1 503").contains("too many clients are reading the routes");
+            return false;
+        }
     }
 
     private static String ask(ProcessCluster cluster, NodeProcess node, Question question) throws IOException {
