@@ -87,10 +87,8 @@ public final class DataChecker {
                         .add(new Election(applied.offset(), after.leader(), before));
             }
             if (after.readyCount() == 0
-                    && IntStream.of(before.readyBrokers())
-                            .anyMatch(id -> !hasNewDirectory(applied, id)
-                                    && !(after.isMissing(id)
-                                            && wasElectedWithoutFiles(after.name(), id, applied.offset(), events)))) {
+                    && !IntStream.of(before.readyBrokers())
+                            .allMatch(id -> hasNoCopyToKeep(applied, after, id, events))) {
                 violations.add(new Violation(
                         Rule.LAST_COPY_KEPT,
                         "%s lost its last ready replica at offset %d: %s"
@@ -100,6 +98,11 @@ public final class DataChecker {
                                         applied.batch().getCause().getSentence())));
             }
         }
+    }
+
+    private boolean hasNoCopyToKeep(Applied applied, PartitionState after, int broker, List<DataEvent> events) {
+        return hasNewDirectory(applied, broker)
+                || (after.isMissing(broker) && wasElectedWithoutFiles(after.name(), broker, applied.offset(), events));
     }
 
     /**
