@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Keys and certificates in the forms that other tools write. */
 class KeyFileTest {
@@ -51,9 +51,11 @@ class KeyFileTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"EC", "RSA"})
-    void sec1AndPkcs1KeysAreRead(String algorithm) throws Exception {
-        KeyPair pair = KeyPairGenerator.getInstance(algorithm).generateKeyPair();
+    @CsvSource({"EC, 384", "RSA, 2048"})
+    void sec1AndPkcs1KeysAreRead(String algorithm, int bits) throws Exception {
+        KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
+        generator.initialize(bits);
+        KeyPair pair = generator.generateKeyPair();
         Path file = Files.writeString(dir.resolve("key"), traditional(pair.getPrivate()));
 
         assertThat(KeyFile.read(file, null).key(pair.getPublic()).getEncoded())

@@ -24,7 +24,9 @@ import java.time.Instant;
 import java.util.concurrent.CompletionStage;
 
 /** Which package knows what, in all modules: each rule is stated here and nowhere else. */
-@AnalyzeClasses(packages = "io.muster", importOptions = ArchitectureTest.NoTests.class)
+@AnalyzeClasses(
+        packages = "io.muster",
+        importOptions = {ArchitectureTest.NoTests.class, ArchitectureTest.NotGenerated.class})
 class ArchitectureTest {
     /** Main classes only, wherever the build puts the tests. */
     static final class NoTests implements ImportOption {
@@ -34,6 +36,14 @@ class ArchitectureTest {
                     && !location.contains("/test/")
                     // other projects' classes under names of ours
                     && !location.contains("io/muster/shaded/");
+        }
+    }
+
+    /** The protobuf classes are most of the bytecode, and no rule restricts them. */
+    static final class NotGenerated implements ImportOption {
+        @Override
+        public boolean includes(Location location) {
+            return !location.contains("io/muster/log/v1/") && !location.contains("io/muster/rpc/v1/");
         }
     }
 
