@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.bench.placement.SkewedLoad.Phase;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Balancing by load keeps the brokers even, and does not flap. */
+@Tag("compute")
 class SkewedLoadTest {
     private static final Map<Phase, Long> MOVES_MAX =
             Map.of(Phase.START, 90L, Phase.STEADY, 30L, Phase.WAVE, 60L, Phase.SHIFTS, 100L);

@@ -28,9 +28,11 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The checks of racks, move limits and explanations accept the allocator, and each rejects a planted bug. */
+@Tag("gate")
 class AllocationSimulationTest {
     private static final long SECOND = 1_000_000_000;
 

@@ -24,12 +24,14 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The gates of a deploy stop a broken version, and no good one. */
+@Tag("gate")
 class DeployGatesSimulationTest {
     private static final long SECOND = 1_000_000_000;
     private static final List<Integer> BROKERS = List.of(1, 2, 3);

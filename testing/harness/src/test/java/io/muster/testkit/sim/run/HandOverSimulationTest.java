@@ -17,6 +17,7 @@ import java.util.SplittableRandom;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * A broker leaves in order and somebody crashes between two steps of its hand-overs: whoever is left finishes them. The
  * invariants (two owners never, epochs rise) are checked after every event, as in every simulation.
  */
+@Tag("gate")
 class HandOverSimulationTest {
     private static final long MS = 1_000_000;
     private static final long SECOND = 1000 * MS;

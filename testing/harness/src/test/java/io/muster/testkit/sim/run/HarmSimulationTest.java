@@ -21,11 +21,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The oracle of invariant 26 accepts today's rules, and rejects each rule of 0.2.0 that they replace. */
+@Tag("gate")
 class HarmSimulationTest {
     private static final int SUBJECT = 4;
 

@@ -16,9 +16,11 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The cases of ADR 12 that random faults rarely arrange. A planted bug shows that a case can fail. */
+@Tag("gate")
 class LeaseSimulationTest {
     private static final long MS = 1_000_000;
     private static final long SECOND = 1000 * MS;

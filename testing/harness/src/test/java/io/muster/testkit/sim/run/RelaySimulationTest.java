@@ -24,11 +24,13 @@ import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** One broker loses its link to the controller, and keeps working through a follower. */
+@Tag("gate")
 class RelaySimulationTest {
     private static final long SECOND = 1_000_000_000;
     private static final int PARTITIONS = 4;
