@@ -7,12 +7,9 @@ if [[ -n $(trap -p HUP) ]]; then
 fi
 cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit
 
-# Saves about a tenth of the compiler's processor time. Not in .mvn/jvm.config: huge pages need Linux, and a user may choose a collector.
+# The compiler is faster with this collector. It is not in .mvn/jvm.config, because a JVM with two collectors does not start.
 export MAVEN_OPTS=${MAVEN_OPTS:-}
-[[ "$MAVEN_OPTS ${JAVA_TOOL_OPTIONS:-}" == *-X* ]] || MAVEN_OPTS+=" -XX:+UseParallelGC -Xms1500m -XX:+UseTransparentHugePages"
-if grep -qsF '[madvise]' /sys/kernel/mm/transparent_hugepage/enabled; then
-  MAVEN_OPTS+=" -Dtest.os.args=-XX:+UseTransparentHugePages"
-fi
+[[ "$MAVEN_OPTS ${JAVA_TOOL_OPTIONS:-}" == *-X* ]] || MAVEN_OPTS+=" -XX:+UseParallelGC"
 
 die() {
   echo "$0: $1" >&2
