@@ -52,6 +52,10 @@ install_tools() ( # install_tools COMMAND...: installs the Debian packages of th
 
 build_distribution() { # build_distribution [MAVEN-ARGUMENT...]: all artifacts, the test classes, and the launcher's class archive
   mvn -B -ntp clean verify -Pdist -DskipTests "$@"
+  build_class_archive
+}
+
+build_class_archive() {
   MUSTER_SKIP_BUILD=1 MUSTER_CDS=now bin/muster --version
 }
 
@@ -65,7 +69,7 @@ class_names() { # class_names SUFFIX < FILES: a value for -Dtest
   echo "${names:-none}"
 }
 
-# Maven after build_distribution. Modules run one at a time, because a cluster saturates two cores while it starts.
+# Maven after a build. Modules run one at a time, because a cluster saturates two cores while it starts.
 prebuilt_mvn() {
   mvn -B -ntp -T1 -Dmaven.compiler.useIncrementalCompilation=false -Dmaven.test.redirectTestOutputToFile=true \
     -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false "$@"
