@@ -174,7 +174,8 @@ class RoutesHandlerTest {
                 .setBrokerId(1)
                 .setBrokerEpoch(image.broker(1).orElseThrow().epoch())
                 .putEndpoints("client", "h".repeat(15_000));
-        board.replaced(image.apply(batch.build()).after());
+        log.goBackTo(image.apply(batch.build()).after());
+        board.replaced(log.image());
         StringWriter page = new StringWriter();
         RoutesJson.write(board.routes(), "", "", page);
         return page.toString();
@@ -190,6 +191,42 @@ class RoutesHandlerTest {
                     .as("the complete event")
                     .isTrue();
         }
+    }
+
+    @Test
+    @Tag("gate")
+    void aFurtherVersionOfLargeRoutesIsRefusedUntilAStalledReaderHasLeft() throws Exception {
+        largePage(33);
+        List<Socket> readers = new ArrayList<>();
+        try {
+            for (int version = 0; version < 16; version++) {
+                stall(readers);
+                int leader = version % 2 == 0 ? -1 : 1;
+                board.applied(List.of(log.change("orders", edit -> edit.leader(leader))));
+            }
+            assertThat(get(503, "")).contains("too many clients are reading the routes");
+            assertThat(get(200, "?resource=orders")).as("a small page").contains("orders");
+
+            readers.getFirst().close();
+
+            await().untilAsserted(() -> stall(readers));
+            stall(readers); // a second reader of a version costs no memory
+        } finally {
+            for (Socket reader : readers) {
+                reader.close();
+            }
+        }
+    }
+
+    /** Requests all routes, and reads only the status. */
+    private void stall(List<Socket> readers) throws IOException {
+        Socket reader = new Socket();
+        readers.add(reader);
+        reader.setReceiveBufferSize(4_096);
+        reader.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), endpoint.port()));
+        reader.getOutputStream()
+                .write("GET /routes HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+        assertThat(reader.getInputStream().readNBytes(12)).asString().isEqualTo("HTTP/1.1 200");
     }
 
     @Test
