@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import io.muster.controller.decide.request.AdminChange;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -26,9 +25,7 @@ class CommandNamesTest {
     @Test
     void everyCommandKeepsItsLabel() {
         List<JavaClass> commands = new ClassFileImporter()
-                        .withImportOption(new ImportOption.DoNotIncludeTests())
-                        .importPackages("io.muster.controller.decide")
-                        .stream()
+                .importPath("target/classes/io/muster/controller/decide").stream()
                         .filter(type -> type.isRecord() && type.isTopLevelClass() && type.isAssignableTo(Command.class))
                         .filter(type -> !type.isEquivalentTo(AdminChange.class))
                         .toList();

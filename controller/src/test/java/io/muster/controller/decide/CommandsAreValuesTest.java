@@ -11,7 +11,6 @@ import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.domain.JavaParameterizedType;
 import com.tngtech.archunit.core.domain.JavaType;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
@@ -92,9 +91,7 @@ class CommandsAreValuesTest {
 
     @Test
     void everyCommandIsAValue() {
-        COMMANDS_ARE_VALUES.check(new ClassFileImporter()
-                .withImportOption(new ImportOption.DoNotIncludeTests())
-                .importPackages("io.muster.controller"));
+        COMMANDS_ARE_VALUES.check(new ClassFileImporter().importPath("target/classes"));
     }
 
     private record ReadsTheShell(int id, Set<Integer> shared) implements Command<Boolean> {
