@@ -76,7 +76,7 @@ class NewVoterTest {
 
     @Test
     void aFailedAdditionDoesNotEndReplicationToAVoterWhoseAppenderWasRestarted() throws Exception {
-        try (var quorum = new QuorumHarness(dir, 3, settings -> settings)) {
+        try (var quorum = new QuorumHarness(dir, 3, QuorumHarness.PATIENT)) {
             Node leader = quorum.startAndElect();
             QuorumHarness.appendMany(leader, 1);
             restartAnAppender(leader);
@@ -114,7 +114,12 @@ class NewVoterTest {
     @Test
     void aVoterBehindAnUnreadableSegmentGetsASnapshot() throws Exception {
         try (var quorum = new QuorumHarness(
-                dir, 3, settings -> settings.withSegmentBytes(64 << 10).withSnapshots(100_000, 100_000))) {
+                dir,
+                3,
+                settings -> QuorumHarness.PATIENT
+                        .apply(settings)
+                        .withSegmentBytes(64 << 10)
+                        .withSnapshots(100_000, 100_000))) {
             Node leader = quorum.startAndElect();
             int id = leader.storage.identity().nodeId() % 3 + 1;
             quorum.stop(id);

@@ -1,5 +1,6 @@
 package io.muster.quorum.engine;
 
+import static com.google.common.base.Preconditions.checkState;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
@@ -211,6 +212,11 @@ public final class QuorumHarness implements AutoCloseable {
 
     /** Starts all voters, and returns a leader that stays unless it is silent for the configured election timeout. */
     public Node startAndElect() {
+        checkState(
+                common.voters().size() == 1
+                        || common.electionTimeoutMinMs()
+                                >= PATIENT.apply(common).electionTimeoutMinMs(),
+                "A cold JVM stalls the leader for longer than this election timeout. Use PATIENT.");
         startAll();
         Node leader = awaitCommonLeader();
         nodes.values().stream().filter(node -> !node.equals(leader)).forEach(ElectionTimers::endStartupPhase);
