@@ -28,6 +28,13 @@ class PublicApiTest {
     }
 
     @Test
+    void doclintChecksEachPackageOfTheApi() {
+        assertThat(Path.of("../pom.xml"))
+                .content()
+                .contains("<arg>-Xdoclint/package:" + String.join(",", PublicApi.PACKAGES) + "</arg>");
+    }
+
+    @Test
     void theApiMentionsOnlyItselfTheJdkAndMessages() {
         List<String> foreign = new ArrayList<>();
         for (Class<?> type : PublicApi.types()) {
