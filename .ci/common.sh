@@ -50,8 +50,8 @@ install_tools() ( # install_tools COMMAND...: installs the Debian packages of th
   DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends $missing >/dev/null
 )
 
-build_distribution() { # build_distribution [MAVEN-ARGUMENT...]: all artifacts, the test classes, and the launcher's class archive
-  mvn -B -ntp clean verify -Pdist -DskipTests "$@"
+build_distribution() { # all artifacts, the test classes, and the launcher's class archive
+  mvn -B -ntp -q clean verify -Pdist -DskipTests
   build_class_archive
 }
 
@@ -75,15 +75,15 @@ prebuilt_mvn() {
     -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false "$@"
 }
 
-# run_tagged TAG [MAVEN-ARGUMENT...]. It stops short of the package phase, which would replace the distribution under test. The class
+# run_tagged TAG. It stops short of the package phase, which would replace the distribution under test. The class
 # names only save the start of a test JVM in modules without such tests.
 run_tagged() {
   local files started
   files=$(tagged_files "$1")
   started=$(now)
   prebuilt_mvn test failsafe:integration-test failsafe:verify -am -pl "$(awk -F /src/test/ '{ print $1 }' <<<"$files" | sort -u | paste -sd,)" \
-    "-Dgroups=$1" "-Dsurefire.reportNameSuffix=$1" "-Dtest=$(class_names Test <<<"$files")" "-Dit.test=$(class_names IT <<<"$files")" \
-    "${@:2}" && check_skips "$started"
+    "-Dgroups=$1" "-Dsurefire.reportNameSuffix=$1" "-Dtest=$(class_names Test <<<"$files")" "-Dit.test=$(class_names IT <<<"$files")" &&
+    check_skips "$started"
 }
 
 check_skips() { # check_skips SINCE

@@ -22,13 +22,13 @@ import org.objectweb.asm.MethodVisitor;
 import org.objectweb.asm.Opcodes;
 
 /** In the distribution and in {@code muster-embedded}, Ratis runs on other versions of gRPC, Netty, protobuf and Guava than it was compiled against. */
+@Tag("gate")
 class ShadedLinkageIT {
     private static final String RATIS = "io/muster/shaded/org/apache/ratis/";
     private static final String PROTOBUF = "io.muster.shaded.com.google.protobuf.";
 
     @ParameterizedTest
     @EnumSource(names = {"DISTRIBUTION", "EMBEDDED"})
-    @Tag("smoke")
     void everyReferenceOfRatisAndOfItsUsersResolves(Artifact artifact) throws IOException {
         List<String> entries = new ArrayList<>();
         for (Path file : artifact.jars()) {
@@ -53,7 +53,6 @@ class ShadedLinkageIT {
     }
 
     @Test
-    @Tag("smoke")
     void theCheckFindsAMissingMethodOfALibraryUnderItsOwnName() throws IOException {
         try (Loader loader = new Loader(Artifact.DISTRIBUTION) {
             @Override
@@ -67,7 +66,6 @@ class ShadedLinkageIT {
     }
 
     @Test
-    @Tag("smoke")
     void theCheckFindsAMissingClassAMissingMethodAndAnUnimplementedOne() throws IOException {
         try (Loader loader = new Loader(Artifact.EMBEDDED) {
             @Override

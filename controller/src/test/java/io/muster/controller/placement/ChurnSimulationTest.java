@@ -19,10 +19,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Seeded churn: joins, deaths, returns, long absences; after each the cluster settles and every promise of placement is checked. */
+@Tag("compute")
 class ChurnSimulationTest {
     private static final int EVENTS = 12;
 

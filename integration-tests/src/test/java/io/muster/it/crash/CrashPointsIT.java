@@ -83,7 +83,7 @@ class CrashPointsIT {
 
     /** Before and after the new snapshot gets its place. A voter stayed behind for ever after the second. */
     @Test
-    @Tag("gate")
+    @Tag("disk")
     void aVoterThatIsKilledWhileItInstallsASnapshotCatchesUp() throws Exception {
         crash(new Point("rename sm.tmp#-#_#", 1, false), dir.resolve("aside"));
         crash(new Point("rename sm", 1, false), dir.resolve("installed"));

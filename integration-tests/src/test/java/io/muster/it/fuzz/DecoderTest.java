@@ -12,12 +12,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The same changes in every run; {@code integration-tests/fuzz.sh} looks for others, guided by coverage. */
-@Tag("gate")
 class DecoderTest {
     private static final int CHANGED = Integer.getInteger("muster.fuzz.changes", 4000);
 
     @ParameterizedTest
     @EnumSource
+    @Tag("compute")
     void whatIsDamagedIsReadOrRefused(Decoder decoder) throws IOException {
         List<byte[]> examples = decoder.examples();
         Random random = new Random(decoder.ordinal());
@@ -34,6 +34,7 @@ class DecoderTest {
     /** Changes of an example that is refused anyway would reach nothing behind the first check. */
     @ParameterizedTest
     @EnumSource
+    @Tag("gate")
     void theFirstExampleIsRead(Decoder decoder) throws IOException {
         decoder.read(decoder.examples().get(0));
     }
@@ -44,6 +45,7 @@ class DecoderTest {
         // a kind of state that only a later version knows
         "REQUEST, AAoGb3RoZXJzEAYYAkEBBgoBYRIBICAgEgFi",
     })
+    @Tag("gate")
     void whatWasFoundIsReadOrRefused(Decoder decoder, String base64) throws IOException {
         decoder.tryToRead(Base64.getDecoder().decode(base64));
     }

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -137,6 +138,7 @@ class MemberPropertiesTest {
     }
 
     @Test
+    @Tag("gate")
     void theIndicatorsHaveSuchASwitchToo() {
         application(Map.of("muster.dev", "on", "management.health.muster.enabled", "off"))
                 .run(context -> assertThat(context)

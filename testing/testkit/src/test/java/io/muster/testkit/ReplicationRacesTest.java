@@ -37,6 +37,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullUnmarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -44,6 +45,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Each race of docs/model/Replication.tla, arranged in a simulated cluster: it is harmless, and with its rule broken the check finds the loss. */
 @NullUnmarked
+@Tag("gate")
 class ReplicationRacesTest {
     private static final long MS = 1_000_000;
 

@@ -38,6 +38,7 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -372,6 +373,7 @@ class ColocationTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16})
+    @Tag("compute")
     void theyStayTogetherInChurn(long seed) {
         Random random = new Random(seed);
         StateKind state = random.nextBoolean() ? StateKind.STATE_DURABLE : StateKind.STATE_NONE;

@@ -13,6 +13,7 @@ import io.muster.rpc.v1.AlterResourceRequest;
 import io.muster.rpc.v1.CreateResourceRequest;
 import java.util.Arrays;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -96,6 +97,7 @@ class SeparationTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16})
+    @Tag("compute")
     void churnComesToRestAndEndsApart(long seed) {
         Random random = new Random(seed);
         Decider decider = Decider.cluster(0);

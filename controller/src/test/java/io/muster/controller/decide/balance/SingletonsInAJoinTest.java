@@ -22,6 +22,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -42,6 +43,7 @@ class SingletonsInAJoinTest {
 
     @ParameterizedTest
     @EnumSource(names = "HEAVIER", mode = Mode.EXCLUDE)
+    @Tag("compute")
     void besideResourcesOfItsWeightASingletonMovesAtMostOnce(Others others) {
         for (int seed = 0; seed < SEEDS; seed++) {
             Join join = join(others, new Random(seed));

@@ -18,6 +18,7 @@ import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.DeleteResourceRequest;
 import io.muster.rpc.v1.LiftFencingHoldRequest;
 import io.muster.rpc.v1.SetBrokerFenceRequest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class AdminChangeTest {
@@ -98,6 +99,7 @@ class AdminChangeTest {
     }
 
     @Test
+    @Tag("gate")
     void aRetryOfWhatIsForgottenIsRefusedAndNotDoneAgain() {
         long sent = decider.image().nextOffset();
         ChangeOptions first = id("d1").toBuilder().setFirstSentOffset(sent).build();

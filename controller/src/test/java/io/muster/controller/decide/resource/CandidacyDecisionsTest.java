@@ -45,6 +45,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -320,6 +321,7 @@ class CandidacyDecisionsTest {
     }
 
     @Test
+    @Tag("gate")
     void aClusterHasALimitedNumberOfNames() {
         for (int i = 0; i < EnterElection.NAMES_MAX; i++) {
             assertThat(enter(1, "role-" + i, 1)).isEmpty();

@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -280,6 +281,7 @@ class LoadsTest {
 
     /** {@link Decider#settle} fails if it does not end. */
     @Test
+    @Tag("compute")
     void balancingEndsWithAnyRacksCapacitiesAffinitiesAndLimits() {
         for (int seed = 1; seed <= 40; seed++) {
             Random random = new Random(seed);

@@ -28,13 +28,14 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class ClusterSimulationTest {
     private static final int LAST_GATE_SEED = 10;
+    private static final int LAST_FURTHER_SEED = 150;
+    private static final int LAST_SEED = 300;
     private static final long FIRST_FURTHER_SEED = Long.getLong("muster.simulation.first", LAST_GATE_SEED + 1);
-    private static final int FURTHER_SEEDS = Integer.getInteger("muster.simulation.seeds", 300 - LAST_GATE_SEED);
+    private static final int FURTHER_SEEDS =
+            Integer.getInteger("muster.simulation.seeds", LAST_FURTHER_SEED - LAST_GATE_SEED);
     private static final Duration EACH = Duration.ofMinutes(6);
     private static final int THREADS = 2;
     private static final int MOST_EXTRA_RUNS = 100;
-    /** A quorum recovery is rare even when it is enabled. It takes effect with this seed. */
-    private static final long FIRST_EXTRA_SEED = 7;
 
     @Test
     void everyInvariantHoldsInAShortRun() {
@@ -46,23 +47,34 @@ class ClusterSimulationTest {
     void everyInvariantHoldsUnderManyFaults() {
         SimulationSummary summary = simulate(1, LAST_GATE_SEED);
         assertThat(summary.failures()).isEmpty();
-        assertCoversEverything(summary);
+        assertEveryInvariantWasTested(summary);
     }
 
     @Test
     @Tag("simulator")
     void furtherSeedsHaveNoFailureThatBlocksARelease() {
-        SimulationSummary summary = simulate(FIRST_FURTHER_SEED, FURTHER_SEEDS);
-        assertThat(summary.failures())
-                .noneMatch(failure -> failure.failureClass().blocksRelease());
-        assertCoversEverything(summary);
-        coverPairsExcept(summary.pairs());
+        coverPairsExcept(assertReleasable(FIRST_FURTHER_SEED, FURTHER_SEEDS).pairs());
     }
 
     @Test
-    @Tag("simulator")
+    @Tag("more-seeds")
+    void theLastSeedsHaveNoFailureThatBlocksARelease() {
+        assertReleasable(LAST_FURTHER_SEED + 1, LAST_SEED - LAST_FURTHER_SEED);
+    }
+
+    @Test
+    @Tag("oracles")
     void everyKindOfFaultTakesEffectWhenItIsRequired() {
         coverFaultsExcept(Set.of());
+    }
+
+    private static SimulationSummary assertReleasable(long firstSeed, int seeds) {
+        SimulationSummary summary = simulate(firstSeed, seeds);
+        assertThat(summary.failures())
+                .noneMatch(failure -> failure.failureClass().blocksRelease());
+        assertEveryInvariantWasTested(summary);
+        coverFaultsExcept(summary.faults().keySet());
+        return summary;
     }
 
     private static SimulationSummary simulate(long firstSeed, int seeds) {
@@ -82,8 +94,8 @@ class ClusterSimulationTest {
     private static void coverFaultsExcept(Set<FaultKind> covered) {
         Set<FaultKind> missing = EnumSet.allOf(FaultKind.class);
         missing.removeAll(covered);
-        for (int run = 0; run < MOST_EXTRA_RUNS && !missing.isEmpty(); run++) {
-            missing.removeAll(runWith(FIRST_EXTRA_SEED + run, missing).faults().keySet());
+        for (long seed = 1; seed <= MOST_EXTRA_RUNS && !missing.isEmpty(); seed++) {
+            missing.removeAll(runWith(seed, missing).faults().keySet());
         }
         assertThat(missing).as("faults that never take effect").isEmpty();
     }
@@ -105,8 +117,7 @@ class ClusterSimulationTest {
         return new Simulation(SimPlan.withFaults(seed, faults), PlantedBugs.NONE, null, null).run(EACH, () -> true);
     }
 
-    private static void assertCoversEverything(SimulationSummary summary) {
-        coverFaultsExcept(summary.faults().keySet());
+    private static void assertEveryInvariantWasTested(SimulationSummary summary) {
         assertThat(summary.faultCount()).isGreaterThanOrEqualTo(summary.seeds() * 48L);
         assertThat(summary.checks().keySet())
                 .as("every invariant was checked")
@@ -118,7 +129,7 @@ class ClusterSimulationTest {
 
     @ParameterizedTest
     @ValueSource(longs = {7, 8, 9, 10})
-    @Tag("simulator")
+    @Tag("oracles")
     void theSameSeedIsTheSameRunEventForEvent(long seed) {
         List<String> first = new ArrayList<>();
         List<String> second = new ArrayList<>();
@@ -134,7 +145,7 @@ class ClusterSimulationTest {
     /** Or a replay command would replay something else: immutable sets iterate in another order in each process. */
     @ParameterizedTest
     @ValueSource(longs = {266, 12})
-    @Tag("simulator")
+    @Tag("oracles")
     void theSameSeedIsTheSameRunInAnotherProcess(long seed) throws Exception {
         long here = HashOfSeed.hash(seed, 8);
 
