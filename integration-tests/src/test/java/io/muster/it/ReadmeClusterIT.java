@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the README's program with the README's commands, on other ports, and reads its log as a new user does. */
 @Timeout(400)
+@Tag("tools")
 class ReadmeClusterIT {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final long GAP_S = Long.getLong("muster.readme.gap.seconds", 30);
@@ -69,7 +70,6 @@ class ReadmeClusterIT {
     }
 
     @Test
-    @Tag("tools")
     void oneNodeLeadsAndReleasesAllPartitions() throws Exception {
         Node node = start(block("```sh one-node\n").strip());
         awaitAllLed(List.of(node));
@@ -81,7 +81,6 @@ class ReadmeClusterIT {
     }
 
     @Test
-    @Tag("gate")
     void theCommandsLeadToThreeNodesTheirPageAndTheirHealth() throws Exception {
         Path target = Files.createDirectories(dir.resolve("checkout/cli/target"));
         Files.createSymbolicLink(target.resolve(Distribution.home().getFileName()), Distribution.home());
@@ -121,7 +120,6 @@ class ReadmeClusterIT {
     }
 
     @Test
-    @Tag("tools")
     void threeNodesStartFarApartAndSurviveAKill() throws Exception {
         String commands = block("```sh three-nodes\n");
         String voters = Script.found("voters=(.*)", commands).get(0);
@@ -151,7 +149,6 @@ class ReadmeClusterIT {
     }
 
     @Test
-    @Tag("tools")
     void theRecipeForAClassArchiveWorks() throws Exception {
         Path classes = Files.createDirectory(dir.resolve("classes"));
         Javac.compile(dir.resolve("Orders.java"), System.getProperty("java.class.path"), classes)
