@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
+import io.grpc.Status;
 import io.muster.agent.Workload;
 import io.muster.config.ports.ClusterLayout;
 import io.muster.config.ports.FreePorts;
@@ -33,6 +34,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -149,16 +151,25 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     public void create(String name, int partitions, int replicas) {
-        var unused = admin().createResource(CreateResourceRequest.newBuilder()
+        atTheController(() -> admin().createResource(CreateResourceRequest.newBuilder()
                 .setName(name)
                 .setPartitions(partitions)
                 .setReplicas(replicas)
-                .build());
+                .build()));
     }
 
     void delete(String name) {
-        var unused = admin().deleteResource(
-                        DeleteResourceRequest.newBuilder().setName(name).build());
+        atTheController(() -> admin().deleteResource(
+                        DeleteResourceRequest.newBuilder().setName(name).build()));
+    }
+
+    /** Repeats a call that a former controller refused, as a client does. A stall of the JVM can cause an election at any time. */
+    private static void atTheController(Callable<?> call) {
+        await().atMost(Duration.ofSeconds(20))
+                .pollDelay(Duration.ZERO)
+                .pollInSameThread()
+                .ignoreExceptionsMatching(e -> Status.fromThrowable(e).getCode() == Status.Code.FAILED_PRECONDITION)
+                .until(() -> call.call() != null);
     }
 
     /** True if a node's gRPC port refuses connections: the proof to others that it owns nothing. */

@@ -14,8 +14,6 @@ import io.muster.net.HostPort;
 import io.muster.net.Loopback;
 import io.muster.node.config.NodeConfig;
 import io.muster.node.config.NodeConfigReader;
-import io.muster.rpc.v1.CreateResourceRequest;
-import io.muster.rpc.v1.DeleteResourceRequest;
 import io.muster.rpc.v1.DescribeResourceRequest;
 import io.muster.rpc.v1.ListPartitionsRequest;
 import java.net.URI;
@@ -47,7 +45,7 @@ class MusterNodeTest {
         try (LocalCluster cluster = new LocalCluster(dir, 1, 0)) {
             cluster.start(1);
             assertThat(cluster.node(1).awaitUnfenced(SOON)).isTrue();
-            create(cluster, "orders", 10, 1);
+            cluster.create("orders", 10, 1);
             await().atMost(SOON).until(() -> cluster.led() == 10);
             assertThat(get(cluster.httpPort(1), "/readyz?verbose"))
                     .contains("[+]broker_unfenced ok")
@@ -68,9 +66,7 @@ class MusterNodeTest {
             cluster.start(1);
             assertThat(cluster.node(1).awaitUnfenced(SOON)).isTrue();
             await().atMost(SOON).until(() -> cluster.led() == 10);
-            cluster.admin()
-                    .deleteResource(
-                            DeleteResourceRequest.newBuilder().setName("orders").build());
+            cluster.delete("orders");
             await().atMost(SOON).until(() -> cluster.led() == 0);
             assertThat(cluster.failures).isEmpty();
         }
@@ -145,7 +141,7 @@ class MusterNodeTest {
         try (LocalCluster cluster = new LocalCluster(dir, 1, 0)) {
             cluster.start(1);
             assertThat(cluster.node(1).awaitUnfenced(SOON)).isTrue();
-            create(cluster, "orders", 4, 1);
+            cluster.create("orders", 4, 1);
             await().atMost(SOON).until(() -> cluster.led() == 4);
             cluster.stop(1);
             Path data = dir.resolve("data-1");
@@ -168,7 +164,7 @@ class MusterNodeTest {
             }
             cluster.work(1).broken = 7;
             cluster.work(2).broken = 7;
-            create(cluster, "orders", 10, 1);
+            cluster.create("orders", 10, 1);
             Set<String> reasons = new HashSet<>();
             await().atMost(SOON).untilAsserted(() -> {
                 reasons.add(cluster.admin()
@@ -195,7 +191,7 @@ class MusterNodeTest {
             for (MusterNode node : cluster.nodes.values()) {
                 assertThat(node.awaitUnfenced(SOON)).isTrue();
             }
-            create(cluster, "orders", 60, 2);
+            cluster.create("orders", 60, 2);
             await().atMost(SOON).until(() -> cluster.led() == 60);
 
             cluster.kill(4);
@@ -222,7 +218,7 @@ class MusterNodeTest {
             for (MusterNode node : cluster.nodes.values()) {
                 assertThat(node.awaitUnfenced(SOON)).isTrue();
             }
-            create(cluster, "orders", 20, 2);
+            cluster.create("orders", 20, 2);
             await().atMost(SOON).until(() -> cluster.led() == 20);
 
             int first = cluster.controller();
@@ -248,7 +244,7 @@ class MusterNodeTest {
             for (MusterNode node : cluster.nodes.values()) {
                 assertThat(node.awaitUnfenced(SOON)).isTrue();
             }
-            create(cluster, "orders", 6, 2);
+            cluster.create("orders", 6, 2);
             cluster.kill(3);
             cluster.reformat(3);
             cluster.start(3);
@@ -288,15 +284,6 @@ class MusterNodeTest {
         } catch (StatusRuntimeException e) {
             return false; // the controller is changing
         }
-    }
-
-    private static void create(LocalCluster cluster, String name, int partitions, int replicas) {
-        cluster.admin()
-                .createResource(CreateResourceRequest.newBuilder()
-                        .setName(name)
-                        .setPartitions(partitions)
-                        .setReplicas(replicas)
-                        .build());
     }
 
     private static String get(int port, String path) throws Exception {
