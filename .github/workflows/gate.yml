@@ -23,7 +23,7 @@ jobs:
       - uses: ./.github/actions/toolchain
       - name: Install the tools that the runner lacks
         run: |
-          sudo bash -c 'source .ci/common.sh && install_tools shellcheck'
+          sudo bash -c 'source .ci/common.sh && install_tools promtool shellcheck'
           go install github.com/rhysd/actionlint/cmd/actionlint@v1.7.7
           echo "$(go env GOPATH)/bin" >>"$GITHUB_PATH"
       - run: .ci/run
