@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.muster.agent.Partition;
+import io.muster.client.Answers;
 import io.muster.error.MusterException;
 import io.muster.exit.LeaveResult;
 import io.muster.log.v1.OperationKind;
@@ -30,13 +31,13 @@ class LeaveTest {
 
     private static void createOrders(LocalCluster cluster, int replicas) throws InterruptedException {
         cluster.awaitUnfenced();
-        var unused = cluster.admin()
+        Answers.await(cluster.admin()
                 .createResource(CreateResourceRequest.newBuilder()
                         .setName("orders")
                         .setPartitions(4)
                         .setReplicas(replicas)
                         .setStateKind(StateKind.STATE_DURABLE)
-                        .build());
+                        .build()));
         awaitLeaders(cluster, 4);
     }
 
@@ -176,12 +177,12 @@ class LeaveTest {
         try (LocalCluster cluster = new LocalCluster(dir, 1, 2, "controller")) {
             cluster.start(1, 2);
             createOrders(cluster, 1);
-            var unused = cluster.admin()
+            Answers.await(cluster.admin()
                     .startOperation(StartOperationRequest.newBuilder()
                             .setKind(OperationKind.DECOMMISSION)
                             .addBrokers(2)
                             .setAsFarAsPossible(true)
-                            .build());
+                            .build()));
             CompletableFuture<LeaveResult> leaving = leaveInBackground(cluster, 2);
 
             cluster.start(3);

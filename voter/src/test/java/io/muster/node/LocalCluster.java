@@ -5,8 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
-import io.grpc.Status;
 import io.muster.agent.Workload;
+import io.muster.client.Answers;
+import io.muster.client.MusterAdmin;
 import io.muster.config.ports.ClusterLayout;
 import io.muster.config.ports.FreePorts;
 import io.muster.config.ports.PortBlock;
@@ -17,9 +18,7 @@ import io.muster.metadata.storage.StorageDirectory;
 import io.muster.metadata.storage.StorageIdentity;
 import io.muster.net.HostPort;
 import io.muster.node.config.NodeConfigReader;
-import io.muster.rpc.v1.AdminServiceGrpc;
 import io.muster.rpc.v1.CreateResourceRequest;
-import io.muster.rpc.v1.DeleteResourceRequest;
 import io.muster.rpc.v1.DescribeNodeReply;
 import io.muster.rpc.v1.DescribeNodeRequest;
 import io.muster.rpc.v1.NodeServiceGrpc;
@@ -34,9 +33,9 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Nodes in this JVM, on loopback: voters 1 to n, and nodes that are only brokers after them. */
@@ -48,6 +47,7 @@ public final class LocalCluster implements AutoCloseable {
     private final String voterRoles;
     private String voterList;
     private final int[] http;
+    private final MusterAdmin admin;
     final Map<Integer, MusterNode> nodes = new TreeMap<>();
     final Map<Integer, LedPartitions> work = new HashMap<>();
     final Map<Integer, NodeExit> failures = new ConcurrentHashMap<>();
@@ -65,6 +65,8 @@ public final class LocalCluster implements AutoCloseable {
         this.voterList = layout.voterList(layout::quorumListener);
         this.http = IntStream.generate(ports::next).limit(count).toArray();
         IntStream.rangeClosed(1, count).forEach(id -> layout.format(id, CLUSTER_ID));
+        this.admin = MusterAdmin.connect(
+                IntStream.rangeClosed(1, count).mapToObj(this::address).collect(Collectors.joining(",")));
     }
 
     /** Writes the config file of a node. */
@@ -151,7 +153,7 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     public void create(String name, int partitions, int replicas) {
-        atTheController(() -> admin().createResource(CreateResourceRequest.newBuilder()
+        Answers.await(admin().createResource(CreateResourceRequest.newBuilder()
                 .setName(name)
                 .setPartitions(partitions)
                 .setReplicas(replicas)
@@ -159,17 +161,7 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     void delete(String name) {
-        atTheController(() -> admin().deleteResource(
-                        DeleteResourceRequest.newBuilder().setName(name).build()));
-    }
-
-    /** Repeats a call that a former controller refused, as a client does. A stall of the JVM can cause an election at any time. */
-    private static void atTheController(Callable<?> call) {
-        await().atMost(Duration.ofSeconds(20))
-                .pollDelay(Duration.ZERO)
-                .pollInSameThread()
-                .ignoreExceptionsMatching(e -> Status.fromThrowable(e).getCode() == Status.Code.FAILED_PRECONDITION)
-                .until(() -> call.call() != null);
+        Answers.await(admin().deleteResource(name));
     }
 
     /** True if a node's gRPC port refuses connections: the proof to others that it owns nothing. */
@@ -184,8 +176,9 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
-    AdminServiceGrpc.AdminServiceBlockingStub admin() {
-        return AdminServiceGrpc.newBlockingStub(channel(controller())).withDeadlineAfter(10, TimeUnit.SECONDS);
+    /** Follows the controller through elections. */
+    MusterAdmin admin() {
+        return admin;
     }
 
     /** A node's current metadata. */
@@ -226,6 +219,7 @@ public final class LocalCluster implements AutoCloseable {
 
     @Override
     public void close() {
+        admin.close();
         channels.values().forEach(ManagedChannel::shutdownNow);
         nodes.values().parallelStream().forEach(MusterNode::abort);
     }

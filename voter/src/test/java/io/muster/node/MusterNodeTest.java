@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.grpc.StatusRuntimeException;
+import io.muster.client.Answers;
 import io.muster.client.locate.NodeQuestions;
 import io.muster.client.transport.Channels;
 import io.muster.error.MusterException;
@@ -14,7 +14,6 @@ import io.muster.net.HostPort;
 import io.muster.net.Loopback;
 import io.muster.node.config.NodeConfig;
 import io.muster.node.config.NodeConfigReader;
-import io.muster.rpc.v1.DescribeResourceRequest;
 import io.muster.rpc.v1.ListPartitionsRequest;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -167,9 +166,7 @@ class MusterNodeTest {
             cluster.create("orders", 10, 1);
             Set<String> reasons = new HashSet<>();
             await().atMost(SOON).untilAsserted(() -> {
-                reasons.add(cluster.admin()
-                        .listPartitions(ListPartitionsRequest.getDefaultInstance())
-                        .next()
+                reasons.add(Answers.await(cluster.admin().listPartitions(ListPartitionsRequest.getDefaultInstance()))
                         .getPartitions(7)
                         .getReason());
                 assertThat(reasons)
@@ -278,12 +275,10 @@ class MusterNodeTest {
     }
 
     private static boolean isFullyReady(LocalCluster cluster, String name) {
-        try {
-            var request = DescribeResourceRequest.newBuilder().setName(name).build();
-            return cluster.admin().describeResource(request).getResource().getUnderReplicated() == 0;
-        } catch (StatusRuntimeException e) {
-            return false; // the controller is changing
-        }
+        return Answers.await(cluster.admin().describeResource(name))
+                        .getResource()
+                        .getUnderReplicated()
+                == 0;
     }
 
     private static String get(int port, String path) throws Exception {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.muster.client.Answers;
 import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.StateKind;
 import io.muster.node.http.HealthCheck;
@@ -48,14 +49,13 @@ class TakingNodesAwayTest {
     }
 
     private static int failuresLeft(LocalCluster cluster) {
-        return cluster.admin()
-                .describeQuorum(DescribeQuorumRequest.getDefaultInstance())
+        return Answers.await(cluster.admin().describeQuorum(DescribeQuorumRequest.getDefaultInstance()))
                 .getFailuresLeft();
     }
 
     private static CanStopReply canStop(LocalCluster cluster, int node) {
-        return cluster.admin()
-                .canStop(CanStopRequest.newBuilder().addBrokers(node).build());
+        return Answers.await(cluster.admin()
+                .canStop(CanStopRequest.newBuilder().addBrokers(node).build()));
     }
 
     private static StartOperationRequest decommission(Integer... ids) {
@@ -68,7 +68,7 @@ class TakingNodesAwayTest {
     private static ForecastReply forecast(LocalCluster cluster, Supposition.Builder... suppositions) {
         ForecastRequest.Builder request = ForecastRequest.newBuilder();
         Stream.of(suppositions).forEach(request::addSuppositions);
-        return cluster.admin().forecast(request.build());
+        return Answers.await(cluster.admin().forecast(request.build()));
     }
 
     @Test
@@ -84,11 +84,11 @@ class TakingNodesAwayTest {
             cluster.stop(gone);
             assertThat(failuresLeft(cluster)).as("after its exit").isZero();
             assertThat(canStop(cluster, other).getReasonsList()).containsExactly(NO_MAJORITY);
-            assertThatThrownBy(() -> cluster.admin()
+            assertThatThrownBy(() -> Answers.await(cluster.admin()
                             .setRevocation(SetRevocationRequest.newBuilder()
                                     .setSubject("node/" + other)
                                     .setRevoked(true)
-                                    .build()))
+                                    .build())))
                     .hasMessageContaining(NO_MAJORITY);
 
             cluster.start(gone);
@@ -106,7 +106,7 @@ class TakingNodesAwayTest {
     void commandsAndTheirDryRunsRefuseWhatCanStopRefuses() throws Exception {
         try (LocalCluster cluster = new LocalCluster(dir, 3, 0)) {
             int follower = start(cluster).get(0);
-            assertThatThrownBy(() -> cluster.admin().startOperation(decommission(2, 3)))
+            assertThatThrownBy(() -> Answers.await(cluster.admin().startOperation(decommission(2, 3))))
                     .hasMessageContainingAll(NO_MAJORITY, "replace-voter");
             assertThatThrownBy(() -> forecast(cluster, Supposition.newBuilder().setOperation(decommission(2, 3))))
                     .hasMessageContaining(NO_MAJORITY);
@@ -120,20 +120,20 @@ class TakingNodesAwayTest {
                             .getProblemsList())
                     .anyMatch(problem -> problem.contains("lose its majority"));
 
-            var unused = cluster.admin()
+            Answers.await(cluster.admin()
                     .createResource(CreateResourceRequest.newBuilder()
                             .setName("ledger")
                             .setPartitions(3)
                             .setReplicas(1)
                             .setStateKind(StateKind.STATE_DURABLE)
-                            .build());
+                            .build()));
             await().atMost(SOON).until(() -> cluster.led(follower) == 1);
             for (boolean isDryRun : new boolean[] {true, false}) {
-                assertThatThrownBy(() -> cluster.admin()
+                assertThatThrownBy(() -> Answers.await(cluster.admin()
                                 .changeVoters(ChangeVotersRequest.newBuilder()
                                         .setRemove(follower)
                                         .setOptions(ChangeOptions.newBuilder().setDryRun(isDryRun))
-                                        .build()))
+                                        .build())))
                         .hasMessageContainingAll("would have 0 ready replicas", "muster brokers drain " + follower);
             }
         }
@@ -144,7 +144,8 @@ class TakingNodesAwayTest {
         try (LocalCluster cluster = new LocalCluster(dir, 3, 0)) {
             List<Integer> followers = start(cluster);
             int removed = followers.get(0);
-            assertThat(cluster.admin().startOperation(decommission(removed)).getMessage())
+            assertThat(Answers.await(cluster.admin().startOperation(decommission(removed)))
+                            .getMessage())
                     .contains("Node " + removed + " remains a voter");
             awaitVoterOnly(cluster, removed);
 
