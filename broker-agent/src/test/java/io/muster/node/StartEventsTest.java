@@ -7,8 +7,10 @@ import io.muster.log.v1.BrokerState;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("gate")
 class StartEventsTest {
     private final LogScript log = new LogScript();
 

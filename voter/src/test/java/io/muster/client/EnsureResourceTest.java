@@ -23,12 +23,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code ensureResource} in a cluster that has too few brokers: one at first, and never more than two. */
 @Timeout(120)
+@Tag("gate")
 class EnsureResourceTest {
     private static final Duration SOON = Duration.ofSeconds(30);
     private static final SimpleMeterRegistry METERS = new SimpleMeterRegistry();

@@ -31,11 +31,13 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The whole agent, with real threads and streams, against a controller inside this process. */
+@Tag("gate")
 class AgentTest {
     private final LogScript log = new LogScript();
     private final ScriptedFeed feed = new ScriptedFeed(log, true);

@@ -24,9 +24,11 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Whatever strangers do on the HTTP port, health is answered. */
+@Tag("gate")
 class StrangersTest {
     /** Larger than what the sockets of both sides take. */
     private static final String LARGE = "x".repeat(24 << 20);

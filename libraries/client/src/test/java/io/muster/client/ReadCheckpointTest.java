@@ -21,9 +21,11 @@ import io.muster.shaded.io.grpc.netty.NettyServerBuilder;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each request of the read is strict. {@code AdminServiceTest} shows that a deposed controller answers no such request. */
+@Tag("gate")
 class ReadCheckpointTest {
     @Test
     void nothingIsTakenFromAStaleImage() throws IOException, InterruptedException {

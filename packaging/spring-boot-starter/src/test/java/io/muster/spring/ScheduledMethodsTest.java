@@ -67,6 +67,7 @@ import org.springframework.scheduling.config.IntervalTask;
 import org.springframework.scheduling.config.TaskManagementConfigUtils;
 
 @Timeout(120)
+@Tag("gate")
 class ScheduledMethodsTest {
     private final Runs runs = new Runs();
 
@@ -166,7 +167,6 @@ class ScheduledMethodsTest {
     }
 
     @Test
-    @Tag("gate")
     void eachKindOfScheduleRunsWithoutAnyOtherCode() {
         applications(Jobs.class)
                 .withPropertyValues("ticks=* * * * * *", "muster.broker.tags.disk=ssd")
@@ -208,7 +208,6 @@ class ScheduledMethodsTest {
     }
 
     @Test
-    @Tag("gate")
     void anOperatorRunsAMethodWhichReadsItsEpoch() {
         AtomicLong epoch = new AtomicLong();
         applications().withBean("jobs", Fenced.class, () -> new Fenced(epoch)).run(application -> {
@@ -292,7 +291,6 @@ class ScheduledMethodsTest {
     }
 
     @Test
-    @Tag("gate")
     void workloadBeansKeepTheirResourcesAndAConfigurerKeepsOnlyTheLocalMethods() {
         Calls orders = new Calls();
         Calls audit = new Calls();
@@ -339,7 +337,6 @@ class ScheduledMethodsTest {
     }
 
     @Test
-    @Tag("gate")
     void aNodeThatRunsNoMethodIsStillAMember() {
         ApplicationContextRunner withoutScheduling = new ApplicationContextRunner()
                 .withConfiguration(
@@ -554,7 +551,6 @@ class ScheduledMethodsTest {
     }
 
     @Test
-    @Tag("gate")
     void aMemberOfTheApplicationsOwnWouldNeverRunTheMethods() {
         applications(Often.class)
                 .withBean(Muster.class, () -> Muster.builder().dev().join())

@@ -40,6 +40,7 @@ import org.springframework.scheduling.annotation.SchedulingConfigurer;
 
 /** The ways in which a method reaches Spring. The application has a configurer, so Spring would run any method that Muster misses. */
 @Timeout(120)
+@Tag("gate")
 class SchedulerPathsTest {
     private final Runs runs = new Runs(ConcurrentHashMap.newKeySet());
 
@@ -103,7 +104,6 @@ class SchedulerPathsTest {
     }
 
     @Test
-    @Tag("gate")
     void aMethodOfAnotherAutoConfigurationRuns() {
         application(Library.class).run(context -> runs.awaitOnly("job on Muster"));
     }
@@ -119,7 +119,6 @@ class SchedulerPathsTest {
     }
 
     @Test
-    @Tag("gate")
     void aMethodThatTheApplicationSchedulesAgainIsRefused() {
         application(Library.class).run(context -> {
             var processor = context.getBean(ScheduledAnnotationBeanPostProcessor.class);
@@ -140,7 +139,6 @@ class SchedulerPathsTest {
     }
 
     @Test
-    @Tag("gate")
     void anExpressionChoosesTheScheduler() {
         application().withBean(Expression.class).run(context -> runs.awaitOnly("expression on Muster"));
         runs.seen().clear();
@@ -166,7 +164,6 @@ class SchedulerPathsTest {
     }
 
     @Test
-    @Tag("gate")
     void aValueOfAConfigurerOrABeanRunsOnAMemberAndIsRefusedOtherwise() {
         ApplicationContextRunner indirect = application()
                 .withBean(Indirect.class)
@@ -283,7 +280,6 @@ class SchedulerPathsTest {
     }
 
     @Test
-    @Tag("gate")
     void twoApplicationsShareAJobOnlyByItsName(@TempDir Path dir) {
         try (PortBlock ports = PortBlock.claim(new Random())) {
             node(1, "billing", ports, dir).withBean("cleanup", Job.class).run(billing -> {

@@ -98,6 +98,7 @@ class LeaderWatchTest {
     }
 
     @Test
+    @Tag("gate")
     void goneIsWhoseListenerAndRaftPortRefuseAndWhoHasHungUp() throws Exception {
         awaitVerified();
         listener.close();
@@ -111,6 +112,7 @@ class LeaderWatchTest {
     }
 
     @Test
+    @Tag("gate")
     void itSleepsWhileTheLeaderIsConnected() {
         awaitVerified();
         int before = quorum.asked.get();
@@ -120,6 +122,7 @@ class LeaderWatchTest {
     }
 
     @Test
+    @Tag("gate")
     void checksOfAnOpenConnectionDoNotAccumulateCallbacks() {
         var news = new AtomicInteger();
         Channels direct = Channels.plain().map(builder -> builder.directExecutor());
@@ -136,6 +139,7 @@ class LeaderWatchTest {
     }
 
     @Test
+    @Tag("gate")
     void leaderWhoseRaftPortAnswersIsNotGone() throws Exception {
         awaitVerified();
         listener.close();
@@ -147,6 +151,7 @@ class LeaderWatchTest {
     }
 
     @Test
+    @Tag("gate")
     void leaderWhoseRaftConnectionsStandIsNotGone() throws Exception {
         awaitVerified();
         listener.close();
@@ -163,6 +168,7 @@ class LeaderWatchTest {
     }
 
     @Test
+    @Tag("gate")
     void addressAtWhichAnotherNodeAnswersProvesNothing() throws Exception {
         watch.close();
         listener.close();
@@ -241,6 +247,7 @@ class LeaderWatchTest {
     }
 
     @Test
+    @Tag("gate")
     void whoBecomesTheLeaderStillProvesThatItsPredecessorIsGone() throws Exception {
         awaitVerified();
         quorum.leader = SELF;

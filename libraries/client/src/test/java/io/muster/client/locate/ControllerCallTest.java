@@ -45,8 +45,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("gate")
 class ControllerCallTest {
     /** gRPC gives UNKNOWN, not UNAVAILABLE, if the channel closes before it has noticed why. */
     @Test

@@ -41,10 +41,12 @@ import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three voters on real directories; who reaches whom is the test's. */
+@Tag("gate")
 class VoterAdmissionTest {
     private static final String CLUSTER = StorageIdentity.randomUuid();
     private static final List<Voter> VOTERS = List.of(

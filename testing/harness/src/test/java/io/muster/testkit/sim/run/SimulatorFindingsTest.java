@@ -40,9 +40,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the simulator found once stays found: one test for each bug. */
+@Tag("gate")
 class SimulatorFindingsTest {
     private static final long MS = 1_000_000;
     private static final long SETTLE_NS = 20_000_000_000L;
