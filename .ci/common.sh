@@ -75,14 +75,14 @@ prebuilt_mvn() {
     -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false "$@"
 }
 
-# run_tagged TAG. It stops short of the package phase, which would replace the distribution under test. The class
-# names only save the start of a test JVM in modules without such tests.
+# run_tagged TAG [MAVEN_OPTION...]. It stops short of the package phase, which would replace the distribution under test.
+# The class names only save the start of a test JVM in modules without such tests.
 run_tagged() {
   local files started
   files=$(tagged_files "$1")
   started=$(now)
   prebuilt_mvn test failsafe:integration-test failsafe:verify -am -pl "$(awk -F /src/test/ '{ print $1 }' <<<"$files" | sort -u | paste -sd,)" \
-    "-Dgroups=$1" "-Dsurefire.reportNameSuffix=$1" "-Dtest=$(class_names Test <<<"$files")" "-Dit.test=$(class_names IT <<<"$files")" &&
+    "-Dgroups=$1" "-Dsurefire.reportNameSuffix=$1" "-Dtest=$(class_names Test <<<"$files")" "-Dit.test=$(class_names IT <<<"$files")" "${@:2}" &&
     check_skips "$started"
 }
 
