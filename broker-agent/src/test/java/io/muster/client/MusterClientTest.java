@@ -20,10 +20,12 @@ import io.muster.rpc.v1.DescribeQuorumRequest;
 import io.muster.rpc.v1.NodeServiceGrpc;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
+@Tag("gate")
 class MusterClientTest {
     private static final Duration SOON = Duration.ofSeconds(30);
 

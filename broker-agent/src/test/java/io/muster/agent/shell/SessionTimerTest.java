@@ -11,8 +11,10 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("gate")
 class SessionTimerTest {
     @Test
     @SuppressWarnings("NullAway") // an agent that sleeps needs no help from the timer, so its core is never called

@@ -15,8 +15,10 @@ import io.muster.rpc.v1.WatchRequest;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("gate")
 class FeedClientTest {
     private final LogScript log = new LogScript();
     private final Voters voters = new Voters();
