@@ -52,10 +52,6 @@ install_tools() ( # install_tools COMMAND...: installs the Debian packages of th
 
 build_distribution() { # all artifacts, the test classes, and the launcher's class archive
   mvn -B -ntp -q clean verify -Pdist -DskipTests
-  build_class_archive
-}
-
-build_class_archive() {
   MUSTER_SKIP_BUILD=1 MUSTER_CDS=now bin/muster --version
 }
 
