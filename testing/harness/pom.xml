@@ -13,7 +13,6 @@
 
   <properties>
     <test.jit.level>${compute.jit.level}</test.jit.level>
-    <test.forks>${compute.forks}</test.forks>
     <inside.jar.phase>package</inside.jar.phase>
   </properties>
 

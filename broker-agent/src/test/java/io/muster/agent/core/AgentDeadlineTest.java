@@ -14,11 +14,13 @@ import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.LeadReport;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Every call that keeps a leader from serving has a deadline. */
+@Tag("gate")
 class AgentDeadlineTest {
     private final AgentRig rig = new AgentRig();
 

@@ -17,8 +17,10 @@ import io.muster.metadata.image.PartitionState;
 import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.PartitionRefs;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("gate")
 class AgentWorkTest {
     private final AgentRig rig = new AgentRig();
 

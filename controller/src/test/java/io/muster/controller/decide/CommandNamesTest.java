@@ -6,8 +6,10 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.muster.controller.decide.request.AdminChange;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("gate")
 class CommandNamesTest {
     /** The values of the metrics' label {@code command}. A new command is added here, and none is changed. */
     private static final String LABELS = """

@@ -21,12 +21,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A command decides by its image, its context and itself. So it must be a value: what the controller changes meanwhile cannot be
  * part of it, or a replay would decide otherwise.
  */
+@Tag("gate")
 class CommandsAreValuesTest {
     private static final Set<String> VALUES = Set.of(
             String.class.getName(),

@@ -14,11 +14,13 @@ import io.muster.metadata.image.MetadataImage;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("gate")
 class FailingWorkTest {
     @ParameterizedTest
     @CsvSource({"1, true", "1, false", "2, true", "2, false"})

@@ -28,11 +28,13 @@ import io.muster.rpc.v1.StatusUpdate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A hand-over waits for the acknowledgement, or for the end of the old owner's lease, and for nothing else. */
+@Tag("gate")
 class ReleaseDeadlinesTest {
     private final Rig rig = new Rig().lead();
     private final Rig.Client two = rig.client(2);

@@ -9,9 +9,11 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Broker 9 falls silent, while four others are on time or late. */
+@Tag("gate")
 class OverloadTest {
     @AutoClose
     private final Rig rig = new Rig().lead();

@@ -21,9 +21,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How the event loop goes on with decisions that come in pieces, and what another controller makes of those left half done. */
+@Tag("gate")
 class PiecesOfDecisionsTest {
     private final Rig rig = new Rig(ofFewPartitions(), ControllerEvents.NONE);
 

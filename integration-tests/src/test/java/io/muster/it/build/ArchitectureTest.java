@@ -12,6 +12,7 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
@@ -27,6 +28,7 @@ import java.util.concurrent.CompletionStage;
 @AnalyzeClasses(
         packages = "io.muster",
         importOptions = {ArchitectureTest.NoTests.class, ArchitectureTest.NotGenerated.class})
+@ArchTag("gate")
 class ArchitectureTest {
     /** Main classes only, wherever the build puts the tests. */
     static final class NoTests implements ImportOption {

@@ -102,7 +102,7 @@ final class TestTiers {
         Set<String> tags = new TreeSet<>(inherited);
         for (AnnotationTree annotation : modifiers.getAnnotations()) {
             if (Set.of("Tag", "Tags", "ArchTag").contains(simpleName(annotation))) {
-                tags.add(annotation.toString().replaceFirst("^@Tag\\(\"([^\"]*)\"\\)$", "$1"));
+                tags.add(annotation.toString().replaceFirst("^@(?:Arch)?Tag\\(\"([^\"]*)\"\\)$", "$1"));
             }
         }
         return tags;
