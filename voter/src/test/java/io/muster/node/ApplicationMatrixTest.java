@@ -4,8 +4,8 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.grpc.StatusRuntimeException;
 import io.muster.config.ports.FreePorts;
+import io.muster.error.MusterException;
 import io.muster.exit.ExitHandler;
 import io.muster.exit.NodeExit;
 import io.muster.metadata.storage.StorageDirectory;
@@ -123,7 +123,7 @@ class ApplicationMatrixTest {
                 // What does not say that it is well is fenced for a moment: that is the answer, and it is taken back.
                 culprit.hung.countDown();
             }
-            await().atMost(SOON).ignoreException(StatusRuntimeException.class).until(() -> {
+            await().atMost(SOON).ignoreException(MusterException.class).until(() -> {
                 cluster.create(innocent, 1, 1);
                 return true;
             });
