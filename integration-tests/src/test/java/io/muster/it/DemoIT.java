@@ -26,7 +26,7 @@ class DemoIT {
 
     /** The README's command, word for word, in the source tree. */
     @Test
-    @Tag("smoke")
+    @Tag("gate")
     @Timeout(150)
     void aKilledNodesWorkIsServedAgainAndNothingOverlaps() throws Exception {
         String line = Script.found("```sh two-commands\n(.*)", Files.readString(Path.of("../README.md")))
