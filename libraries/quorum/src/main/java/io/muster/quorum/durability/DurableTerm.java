@@ -12,7 +12,7 @@ import org.apache.ratis.server.storage.RaftStorageMetadataFile;
 /**
  * Stores a voter's term and vote in place of Ratis, and records them in its mark. Ratis calls it before it acts on either.
  *
- * <p>Ratis 3.3.0 renames its temporary file even if the write failed, which leaves an empty file on a full disk. It also does not fsync the
+ * <p>Ratis 3.3 renames its temporary file even if the write failed, which leaves an empty file on a full disk. It also does not fsync the
  * directory, so after a power cut the voter could vote twice in one term. Thread-safe.
  */
 final class DurableTerm implements RaftStorageMetadataFile {

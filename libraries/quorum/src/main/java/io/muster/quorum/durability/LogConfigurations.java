@@ -17,7 +17,7 @@ import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.apache.ratis.server.raftlog.RaftLog;
 
 /**
- * Keeps a follower's configuration equal to the newest one in its log. Ratis 3.3.0 forgets the configurations in an append that truncates
+ * Keeps a follower's configuration equal to the newest one in its log. Ratis 3.3 forgets the configurations in an append that truncates
  * the log, and those after a repeated append or after the configuration of a snapshot. The voter would then count an outdated majority,
  * and write the outdated configuration again if it is elected. Used by one thread at a time.
  */
@@ -32,24 +32,36 @@ final class LogConfigurations {
         this.members = members;
     }
 
-    /** Ratis stores the configuration of a snapshot even if it rejects the sender, skips the installation, or has applied a newer one. */
+    /** Only the last chunk of a snapshot keeps its configuration, unless a newer one is applied. */
     Object withoutStaleConfiguration(Object message) {
         if (message instanceof InstallSnapshotRequestProto install) {
             long applied = members.committed().map(LogEntryProto::getIndex).orElse(-1L);
             boolean isSuperseded =
                     install.getLastRaftConfigurationLogEntryProto().getIndex() < applied
                             && applied <= division.getRaftLog().getLastCommittedIndex();
-            boolean isSkipped = install.getSnapshotChunk().getTermIndex().getIndex()
-                    <= division.getRaftLog().getLastCommittedIndex();
-            if (isSuperseded
-                    || isSkipped
-                    || install.getLeaderTerm() < division.getInfo().getCurrentTerm()) {
-                return install.toBuilder()
-                        .clearLastRaftConfigurationLogEntryProto()
-                        .build();
+            if (isSuperseded || !install.getSnapshotChunk().getDone()) {
+                return withoutConfiguration(install);
             }
         }
         return message;
+    }
+
+    /**
+     * What Ratis is given. It would store the configuration of a snapshot even if it rejects the sender or skips the installation. It would also
+     * use the temporary file of its updater thread for that, and a collision stops the voter.
+     */
+    static Object withoutConfiguration(Object message) {
+        return message instanceof InstallSnapshotRequestProto install
+                ? install.toBuilder().clearLastRaftConfigurationLogEntryProto().build()
+                : message;
+    }
+
+    /** The configuration of a snapshot takes effect. The caller has stored it, and holds the division's monitor. */
+    void adopt(LogEntryProto entry) {
+        ratis.replaceConfigurations(entry);
+        division.getStateMachine()
+                .event()
+                .notifyConfigurationChanged(entry.getTerm(), entry.getIndex(), entry.getConfigurationEntry());
     }
 
     /** The index from which a snapshot chunk or a non-empty append can make Ratis forget configurations; empty if there are none. */

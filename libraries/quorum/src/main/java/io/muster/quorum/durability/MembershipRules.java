@@ -33,7 +33,7 @@ import org.apache.ratis.util.CodeInjectionForTesting;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Raft's rules for a voter change (Ongaro's dissertation, chapter 4), where Ratis 3.3.0 departs from them. A change writes a joint
+ * Raft's rules for a voter change (Ongaro's dissertation, chapter 4), where Ratis 3.3 departs from them. A change writes a joint
  * configuration, which needs a majority of both the old and the new voters, and then the final one. Thread-safe.
  *
  * <ul>
@@ -268,7 +268,7 @@ public final class MembershipRules implements ServerInterceptor {
             arriving = checked;
             retain(Stream.concat(configurationsAfter(-1).stream(), LogConfigurations.in(checked))
                     .toList());
-            handler.accept(checked);
+            handler.accept(LogConfigurations.withoutConfiguration(checked));
             synchronized (division()) {
                 configurations.restoreFrom(from.getAsLong());
                 updatePause();
@@ -307,6 +307,7 @@ public final class MembershipRules implements ServerInterceptor {
     /** Ratis has received a whole snapshot from the current leader, and is about to replace the log with it. */
     public void beforeInstallation() {
         requireNonNull(overlap).beforeInstallation(snapshotConfiguration());
+        snapshotConfiguration().ifPresent(new LogConfigurations(ratis(), members)::adopt);
     }
 
     @Override

@@ -48,7 +48,7 @@ import org.apache.ratis.util.Timestamp;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The private parts of a Ratis 3.3.0 division that elections and membership rules need. All are looked up in the constructor, so that another
+ * The private parts of a Ratis 3.3 division that elections and membership rules need. All are looked up in the constructor, so that another
  * version of Ratis fails at startup and not during a voter change. Callers hold the division's monitor, as Ratis does, except to pause
  * elections, to commit, to read configurations and to stop the timer.
  */
@@ -69,6 +69,7 @@ final class RatisInternals {
             AtomicBoolean.class);
     private final Method setLeader = method(stateType, "setLeader", RaftPeerId.class, Object.class);
     private final Method setRaftConf = method(stateType, "setRaftConf", RaftConfiguration.class);
+    private final Method updateConfiguration = method(stateType, "updateConfiguration", List.class);
     private final Method getLastEntry = method(stateType, "getLastEntry");
     private final Method updateCommitIndex =
             method(stateType, "updateCommitIndex", long.class, long.class, boolean.class);
@@ -315,6 +316,11 @@ final class RatisInternals {
         synchronized (configurationManager) {
             return List.copyOf(configurations.tailMap(index, false).values());
         }
+    }
+
+    /** Puts a configuration in effect, in place of those from its index on. */
+    void replaceConfigurations(LogEntryProto entry) {
+        call(updateConfiguration, state, List.of(entry));
     }
 
     /** Adds a configuration unless one with its index is known. The one with the highest index is in effect. */

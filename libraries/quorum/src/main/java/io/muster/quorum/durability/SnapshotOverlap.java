@@ -14,7 +14,7 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies Raft's rule for a snapshot that ends inside the receiver's log. Ratis 3.3.0 assumes that the log ends before it. It would keep
+ * Applies Raft's rule for a snapshot that ends inside the receiver's log. Ratis 3.3 assumes that the log ends before it. It would keep
  * conflicting entries beneath the snapshot, and send them to others as a leader. After matching entries, its next write would fail.
  *
  * <p>Used by one thread at a time, while no entry can arrive. Both steps wait for the disk.

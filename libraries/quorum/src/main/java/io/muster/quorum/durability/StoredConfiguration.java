@@ -11,8 +11,8 @@ import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 
 /**
- * Protects the file that lists the voters. If Ratis 3.3.0 fails to write it, it replaces the file with an empty one and goes on, and it has no
- * hook before that write. So each write is verified afterwards, and a copy holds the last voters that were stored. Thread-safe.
+ * Protects the file that lists the voters. If Ratis fails to write it, it replaces the file with an empty one, and it has no hook before that
+ * write. So each write is verified afterwards, and a copy holds the last voters that were stored. Thread-safe.
  */
 final class StoredConfiguration {
     private static final String COPY = StartChecks.CONFIGURATION + ".copy";
@@ -60,7 +60,7 @@ final class StoredConfiguration {
         }
     }
 
-    /** Ratis has tried to store this entry. If this fails too, the previous voters stay on the disk, and the voter must stop. */
+    /** Ratis has tried to store this entry. If this fails too, the voter must stop, and starts again with the previous voters. */
     synchronized void verify(LogEntryProto entry) throws IOException {
         LogEntryProto found = read(file);
         if (found.hasConfigurationEntry()
@@ -69,25 +69,7 @@ final class StoredConfiguration {
             keep(found);
             return;
         }
-        try {
-            store(entry);
-        } catch (IOException e) {
-            revertWithoutSpace(e);
-            throw e;
-        }
-    }
-
-    /** The next start would do it too, but an earlier release would not. */
-    private void revertWithoutSpace(IOException cause) {
-        Path link = file.resolveSibling(COPY + ".link");
-        try {
-            if (RaftFiles.isEmptied(file) && Files.exists(copy)) {
-                Files.deleteIfExists(link);
-                DurableFiles.publish(Files.createLink(link, copy), file);
-            }
-        } catch (IOException | UnsupportedOperationException e) {
-            cause.addSuppressed(e);
-        }
+        store(entry);
     }
 
     /** Avoids Ratis's temporary file, which another thread may rename at any time. */

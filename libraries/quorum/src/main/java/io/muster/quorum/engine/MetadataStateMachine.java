@@ -36,6 +36,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.StateMachineException;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
@@ -372,7 +373,24 @@ final class MetadataStateMachine extends BaseStateMachine {
 
     @Override
     public void close() {
+        if (!failure.isClosing() && !failure.happened()) {
+            repeatFailedConfiguration();
+        }
         reportClosed("Ratis closed the log of this voter unexpectedly; see the log lines above for the cause.");
+    }
+
+    /** Ratis closes the division if it cannot store a configuration, and only logs why. Another attempt reports a full disk as one. */
+    private void repeatFailedConfiguration() {
+        try {
+            RaftLog log = getServer().join().getDivision(getGroupId()).getRaftLog();
+            long next = getLastAppliedTermIndex().getIndex() + 1;
+            LogEntryProto entry = next <= log.getLastCommittedIndex() ? log.get(next) : null;
+            if (entry != null && entry.hasConfigurationEntry()) {
+                own.verifyConfiguration(entry);
+            }
+        } catch (IOException | RuntimeException e) {
+            LOG.debug("Could not store the next configuration", e);
+        }
     }
 
     /** Forwards all notifications, and remembers whether an entry was a no-op. */

@@ -15,7 +15,7 @@ import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * All Ratis properties that Muster sets, with the reason for each. The others keep the defaults of Ratis 3.3.0.
+ * All Ratis properties that Muster sets, with the reason for each. The others keep the defaults of Ratis 3.3.
  * Stateless.
  */
 final class RatisProperties {

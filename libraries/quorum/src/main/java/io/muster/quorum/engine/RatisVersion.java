@@ -16,7 +16,7 @@ import java.util.Properties;
  */
 final class RatisVersion {
     /** The property {@code ratis.version} of the build. */
-    static final String SUPPORTED = "3.3.0";
+    static final String SUPPORTED = "3.3.1";
 
     /** Each jar of Ratis has this file. {@code muster-embedded} relocates both the file and this name, so it ignores the application's Ratis. */
     private static final String RESOURCE = "ratis-version.properties";

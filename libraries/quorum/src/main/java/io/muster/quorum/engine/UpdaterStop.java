@@ -14,7 +14,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.MemoizedSupplier;
 
 /**
- * Stops Ratis's updater thread if it fails while the division closes. Ratis 3.3.0 waits for that thread to apply all committed entries, but
+ * Stops Ratis's updater thread if it fails while the division closes. Ratis 3.3 waits for that thread to apply all committed entries, but
  * after a failure it neither applies an entry nor ends. Thread-safe.
  */
 final class UpdaterStop {

@@ -147,7 +147,6 @@ final class VoterServer implements AutoCloseable {
         rules.attach(division, own);
         DivisionBean.startWithout(server, division);
         divisionClosed = (CountDownLatch) RatisReflection.part(division, "closeFinishedLatch");
-        closeAids.add(new LogWorkerStop(division)::wakeIfStopping);
         members.follow(division);
         rules.start();
         return division;

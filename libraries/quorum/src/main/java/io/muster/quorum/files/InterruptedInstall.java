@@ -10,7 +10,7 @@ import java.util.Comparator;
 import java.util.Optional;
 
 /**
- * Ratis installs a leader's snapshot in three steps: it moves {@code sm} aside, moves the new one in, and drops the old log. Version 3.3.0
+ * Ratis installs a leader's snapshot in three steps: it moves {@code sm} aside, moves the new one in, and drops the old log. Version 3.3
  * does not go on after a crash between them. If the first step fails, it deletes the old snapshots instead. Stateless.
  */
 public final class InterruptedInstall {

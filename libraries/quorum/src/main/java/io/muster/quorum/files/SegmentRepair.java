@@ -12,7 +12,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 
 /**
- * Finishes the changes of log segments that a crash interrupted, or whose failure Ratis 3.3.0 ignored. It removes no complete entry that the
+ * Finishes the changes of log segments that a crash interrupted, or whose failure Ratis 3.3 ignored. It removes no complete entry that the
  * newest snapshot does not replace. Stateless.
  */
 public final class SegmentRepair {

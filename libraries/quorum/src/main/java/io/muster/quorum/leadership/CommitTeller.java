@@ -24,7 +24,7 @@ import org.apache.ratis.server.leader.LogAppender;
 /**
  * Lets a leader announce a commit to its followers at once, and send to them at fixed intervals when it is idle.
  *
- * <p>In Raft a follower learns that an entry is committed with the leader's next message. With Ratis 3.3.0 that is the next entry, or
+ * <p>In Raft a follower learns that an entry is committed with the leader's next message. With Ratis 3.3 that is the next entry, or
  * the next heartbeat: up to half an election timeout later. A broker that reads from that follower, and must release a
  * partition or take one over, waits just as long. So when the leader has applied an entry and has nothing else to send,
  * it sends an empty append with the commit index. This needs no log entry and no fsync. There is at most one for each

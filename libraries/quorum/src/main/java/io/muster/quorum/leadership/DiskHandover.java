@@ -16,7 +16,7 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Transfers leadership when this leader's disk is behind the disks of the others ({@link DiskWatch}). Ratis 3.3.0
+ * Transfers leadership when this leader's disk is behind the disks of the others ({@link DiskWatch}). Ratis 3.3
  * commits only what the leader itself has on disk. So a leader with a slow or hung disk commits nothing, and no
  * broker could be replaced. The transfer does not need this voter's disk. Thread-safe.
  */

@@ -134,7 +134,10 @@ final class LeaderAppender extends GrpcLogAppender {
         getLeaderState().onFollowerSuccessAppendEntries(getFollower());
     }
 
-    /** If the previous appender failed on an unreadable segment, a snapshot replaces the entries that it covers. */
+    /**
+     * If the previous appender failed on an unreadable segment, a snapshot replaces the entries that it covers. So it does if the entry before
+     * the follower's next one is purged: Ratis may assume that the follower has a snapshot there, and the follower would refuse each append.
+     */
     @Override
     public @Nullable SnapshotInfo shouldInstallSnapshot() {
         if (prefersSnapshot && !getFollower().hasAttemptedToInstallSnapshot()) {
@@ -143,7 +146,10 @@ final class LeaderAppender extends GrpcLogAppender {
                 return latest;
             }
         }
-        return super.shouldInstallSnapshot();
+        long next = getFollower().getNextIndex();
+        return next > 0 && next == getRaftLog().getStartIndex() && getPrevious(next) == null
+                ? getServer().getStateMachine().getLatestSnapshot()
+                : super.shouldInstallSnapshot();
     }
 
     /** Ratis would send its newest configuration, which the follower stores as committed although a later leader may discard it. */

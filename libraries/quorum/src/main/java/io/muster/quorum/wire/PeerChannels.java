@@ -16,7 +16,7 @@ import org.apache.ratis.util.PeerProxyMap;
 import org.apache.ratis.util.function.CheckedFunction;
 
 /**
- * The channels of a Ratis server to the other voters. Ratis 3.3.0 has no methods to choose their resolver, to forget a peer's first
+ * The channels of a Ratis server to the other voters. Ratis 3.3 has no methods to choose their resolver, to forget a peer's first
  * address or to reach the heartbeat channel, so this uses private fields of its {@link PeerProxyMap} and its client. Thread-safe.
  */
 public final class PeerChannels {

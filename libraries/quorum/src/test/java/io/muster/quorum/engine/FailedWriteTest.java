@@ -15,6 +15,7 @@ import io.muster.task.SharedThreads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
@@ -127,6 +128,7 @@ class FailedWriteTest {
         first.append(entry(first, 1), 1, smaller);
         commitWithoutWaiting(smaller);
         await().until(() -> !node.listener.failures.isEmpty());
+        assertThat(node.listener.failures).singleElement().asString().contains("cannot be written", "raft-meta.conf");
         assertThat(StartChecks.votersOnDisk(node.storage)).hasSize(3);
 
         quorum.stop(1);
@@ -198,7 +200,20 @@ class FailedWriteTest {
         second.snapshot(9, second.configuration(5, 1, 2), true);
 
         assertThat(StartChecks.votersOnDisk(node.storage)).hasSize(2);
+        assertThat(node.log.settledSeats()).hasSize(2);
         assertThat(node.listener.failures).isEmpty();
+    }
+
+    @Test
+    void aFounderStartsAlthoughAFullDiskEmptiedItsInitialVoters() throws Exception {
+        quorum.start(1);
+        Path initialVoters = current().resolve("raft-meta.bootstrap");
+        quorum.stop(1);
+        Files.write(initialVoters, new byte[0], StandardOpenOption.TRUNCATE_EXISTING);
+
+        quorum.start(1);
+
+        assertThat(first.append(null, 0, entry(first, 0))).isZero();
     }
 
     /** The leader remembers the acknowledgement, and would refuse a voter that reports less. */

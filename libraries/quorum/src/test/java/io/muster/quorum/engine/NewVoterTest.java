@@ -8,15 +8,12 @@ import io.muster.metadata.log.VoterSeat;
 import io.muster.quorum.engine.QuorumHarness.Node;
 import io.muster.quorum.files.RaftFiles;
 import io.muster.quorum.wire.RatisIds;
-import io.muster.quorum.wire.RatisReflection;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -26,8 +23,6 @@ import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
-import org.apache.ratis.server.leader.LeaderState;
-import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
@@ -146,12 +141,7 @@ class NewVoterTest {
 
     /** The oldest one, as Ratis does after an exception in the appender's thread. */
     private static void restartAnAppender(Node leader) {
-        Object role = RatisReflection.part(leader.log.division(), "role");
-        var current = (AtomicReference<?>) RatisReflection.part(role, "leaderState");
-        var state = (LeaderState) Objects.requireNonNull(current.get(), "The node does not lead");
-        state.restart((LogAppender) ((Iterable<?>) RatisReflection.part(state, "senders"))
-                .iterator()
-                .next());
+        LeaderParts.state(leader).restart(LeaderParts.appenders(leader).getFirst());
     }
 
     private static Path firstSegment(Node node) throws Exception {

@@ -30,6 +30,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -301,6 +302,13 @@ public final class QuorumHarness implements AutoCloseable {
         return Record.newBuilder()
                 .setRequest(RequestRecord.newBuilder().setRequestId(id).setReply(ByteString.copyFromUtf8(reply)))
                 .build();
+    }
+
+    /** A record that takes at least this many bytes, also when it is compressed. */
+    static Record noise(String id, int bytes) {
+        byte[] noise = new byte[bytes];
+        new Random(id.hashCode()).nextBytes(noise);
+        return request(id, Base64.getEncoder().encodeToString(noise));
     }
 
     static Batch batchAt(long offset, long epoch, Record... records) {

@@ -13,9 +13,7 @@ import io.muster.quorum.engine.QuorumHarness.Node;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Base64;
 import java.util.List;
-import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,30 +41,14 @@ class VoterCloseTest {
     }
 
     @Test
-    void itWakesTheLogWorker() throws Exception {
-        try (var quorum = new QuorumHarness(dir, 1, QuorumHarness.PATIENT)) {
-            Node leader = quorum.startAndElect();
-            QuorumHarness.appendMany(leader, 3);
-
-            assertThat(logged("server.raftlog.segmented.SegmentedRaftLogWorker", leader.log::close))
-                    .anyMatch(line -> line.contains("was interrupted, exiting. There are 0 tasks"));
-            quorum.stop(1);
-            quorum.start(1);
-            quorum.awaitOffset(3);
-        }
-    }
-
-    @Test
     @EnabledOnOs(OS.LINUX)
     void aSnapshotIsClosedWhenItsTransferFails() throws Exception {
         try (var quorum = new QuorumHarness(dir, 1, QuorumHarness.PATIENT)) {
             Node leader = quorum.startAndElect();
             QuorumHarness.appendMany(leader, 1);
-            Random random = new Random(1);
+
             for (int i = 0; i < 4; i++) {
-                byte[] noise = new byte[600_000];
-                random.nextBytes(noise);
-                var large = QuorumHarness.request("r" + i, Base64.getEncoder().encodeToString(noise));
+                var large = QuorumHarness.noise("r" + i, 600_000);
                 assertThat(QuorumHarness.outcome(QuorumHarness.append(leader, large)))
                         .isEqualTo(AppendOutcome.COMMITTED);
             }

@@ -161,7 +161,7 @@ class VoterViewTest {
         LogEntryProto changed = first.configuration(5, 1, 2);
 
         first.snapshot(9, changed, false);
-        assertThat(view().voterSets()).containsExactly(THREE, TWO);
+        assertThat(view().voterSets()).containsExactly(THREE);
 
         first.snapshot(9, changed, true);
         VoterView after = awaitVersion(5);
