@@ -44,6 +44,11 @@ final class Distribution {
         return HOME;
     }
 
+    /** Its version, without the commit. */
+    static String version() {
+        return run("--version").out().split("[\\s+]", -1)[1];
+    }
+
     /** Its jars, in the order of the launcher. */
     static String classPath() {
         return classPath(HOME);

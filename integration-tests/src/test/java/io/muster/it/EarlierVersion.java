@@ -21,7 +21,8 @@ import java.util.stream.Stream;
 public enum EarlierVersion {
     V0_3_0("9dc28271928aca53cb9a91e497188a0d847ff45f", 7),
     V0_4_0("6c4ffe969926cf4752586c91110f5c9c041755f1", 8),
-    V0_5_0("13cd04c8791e6fe86df1dc3b9f54649b0aff8a3e", 8);
+    V0_5_0("13cd04c8791e6fe86df1dc3b9f54649b0aff8a3e", 8),
+    V0_6_0("7e66b38692f27875570cf374db5b13875ed8b51a", 9);
 
     /** Where a release's {@code muster-embedded} is, below its distribution. */
     static final String EMBEDDED_JAR = "muster-embedded.jar";
@@ -46,6 +47,11 @@ public enum EarlierVersion {
 
     public String commit() {
         return commit;
+    }
+
+    /** Such as "0.6.0". Its nodes may append a commit. */
+    public String version() {
+        return name().substring(1).replace('_', '.');
     }
 
     /** The newest format level that it reads. */

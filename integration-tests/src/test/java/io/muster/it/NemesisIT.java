@@ -193,8 +193,8 @@ class NemesisIT {
         cluster.awaitUnfenced(IntStream.rangeClosed(1, BROKERS).toArray());
         if (upgrades) {
             cluster.nodes()
-                    .forEach(node -> cluster.awaitNewestLevel(
-                            node.id(), EarlierVersion.last().formatLevel()));
+                    .forEach(node -> cluster.awaitVersion(
+                            node.id(), EarlierVersion.last().version()));
         }
         cluster.create(AdminLoad.WORK, AdminLoad.WORK_PARTITIONS, 3);
         cluster.create(CreateResourceRequest.newBuilder()

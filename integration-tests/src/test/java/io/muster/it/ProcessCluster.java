@@ -424,12 +424,13 @@ final class ProcessCluster extends ObservedCluster implements AutoCloseable {
         return controller(stub -> stub.describeFeatures(DescribeFeaturesRequest.getDefaultInstance()));
     }
 
-    /** Waits until the node reports this as its newest format level, which identifies the release that it runs. */
-    void awaitNewestLevel(int id, int level) {
+    /** Waits until the node reports this version, with any commit. */
+    void awaitVersion(int id, String version) {
         awaitThat(
-                "node " + id + " reads format level " + level + " at most",
+                "node " + id + " runs " + version,
                 () -> features().getNodesList().stream()
-                        .anyMatch(node -> node.getId() == id && node.getMaxFormatLevel() == level));
+                        .anyMatch(
+                                node -> node.getId() == id && node.getVersion().startsWith(version)));
     }
 
     @Override

@@ -51,7 +51,8 @@ public final class StoreNode {
         CompletableFuture<Muster> joined = new CompletableFuture<>(); // callbacks may start before join returns
         StoreFiles files = files(config.resolveSibling("."));
         ReplicatedStore store = new ReplicatedStore(id, files, partition -> describe(joined.join(), partition));
-        Muster muster = forAnyResource(Muster.builder(config))
+        Muster muster = Muster.builder(config)
+                .handlesAll()
                 .data(DataDirectory.forced(files.dataDirectory(id)).storedExactly(files.stored(id)))
                 .shutdownHook(closesAtShutdown)
                 .join(new Both(store, witness(id, List.of(args))));
@@ -64,17 +65,6 @@ public final class StoreNode {
         });
         writer.start();
         return muster;
-    }
-
-    /** The tests make up names of resources. This program also runs on 0.5.0, which lacks the call and takes any resource without it. */
-    private static Muster.Builder forAnyResource(Muster.Builder member) {
-        try {
-            return (Muster.Builder) Muster.Builder.class.getMethod("handlesAll").invoke(member);
-        } catch (NoSuchMethodException e) {
-            return member;
-        } catch (ReflectiveOperationException e) {
-            throw new LinkageError(e.getMessage(), e);
-        }
     }
 
     private static void writeForever(ReplicatedStore store) {

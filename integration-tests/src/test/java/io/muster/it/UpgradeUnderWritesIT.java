@@ -46,7 +46,7 @@ class UpgradeUnderWritesIT {
     private static final int SAVES_PER_STEP = 30;
 
     /** The example of a source tree, on the libraries of that tree. */
-    private record Version(String classPath, int newestLevel) {}
+    private record Version(String name, String classPath, int newestLevel) {}
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path dir;
@@ -68,8 +68,9 @@ class UpgradeUnderWritesIT {
                 Credentials operator = Credentials.read(Path.of(certificates.config(Certificates.ANNA)));
                 ProcessCluster cluster =
                         ProcessCluster.prepare(dir, 3, 0, List.of(), certificates.required(Map.of()))) {
-            Version old = new Version(compileBroker(example, released), release.formatLevel());
-            Version current = new Version(compileBroker(upgraded, artifact.classPath()), LogCodec.NEWEST_LEVEL);
+            Version old = new Version(release.version(), compileBroker(example, released), release.formatLevel());
+            Version current = new Version(
+                    Distribution.version(), compileBroker(upgraded, artifact.classPath()), LogCodec.NEWEST_LEVEL);
             cluster.connectWith(Channels.tls(anna));
             cluster.setPatience(SoakCluster.PATIENCE);
             Nodes nodes = new Nodes(cluster);
@@ -161,7 +162,7 @@ class UpgradeUnderWritesIT {
         private void rejoin(int id, Version version) {
             launch(cluster.node(id), version);
             cluster.awaitUnfenced(1, 2, 3);
-            cluster.awaitNewestLevel(id, version.newestLevel());
+            cluster.awaitVersion(id, version.name());
             cluster.awaitThat(
                     "all replicas are ready",
                     () -> cluster.partitions().stream()

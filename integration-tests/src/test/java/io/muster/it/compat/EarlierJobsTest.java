@@ -3,9 +3,7 @@ package io.muster.it.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.muster.it.EarlierVersion;
 import io.muster.it.jvm.JvmNode;
-import io.muster.metadata.record.Feature;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -30,12 +28,10 @@ class EarlierJobsTest {
     private final List<Long> ticks = new CopyOnWriteArrayList<>();
     private final List<Long> hourly = new CopyOnWriteArrayList<>();
     private final Map<Integer, AutoCloseable> running = new HashMap<>();
+    private int hourlyRuns = 1;
 
     @Test
     void eachTickRunsOnce() throws Exception {
-        assertThat(Feature.JOB_RECORDS.isIn(EarlierVersion.last().formatLevel()))
-                .as("the last release saves the state of a job too, so this test must expect that")
-                .isFalse();
         LoadedRelease release = LoadedRelease.last(dir, PROGRAM);
         LoadedRelease current = LoadedRelease.current(dir, PROGRAM);
         try (Nodes nodes = Nodes.prepare(dir, 3, 0)) {
@@ -51,25 +47,21 @@ class EarlierJobsTest {
                 }
                 nodes.ask("brokers drain 1");
                 nodes.ask("brokers drain 2");
-                assertThat(nodes.run("jobs", "run", "ticks").err()).contains("its owner runs 0.5.0");
-                assertThat(nodes.run("jobs", "list").out()).containsPattern("hourly/0 .* 3  unknown ");
+                awaitListed(nodes, "hourly/0 .* 3  idle .*succeeded");
+                runHourly(nodes);
                 nodes.ask("brokers uncordon 1");
                 nodes.ask("brokers uncordon 2");
                 replace(nodes, 3, current);
-                awaitListed(nodes, "succeeded");
-                assertThat(nodes.run("checkpoints", "list", "--values").out()).doesNotContain("muster job");
+                awaitListed(nodes, "hourly/0 .* idle .*succeeded");
 
                 for (int id : IDS) {
                     replace(nodes, id, release);
                 }
+                awaitListed(nodes, "hourly/0 .* idle .*succeeded");
                 for (int id : IDS) {
                     replace(nodes, id, current);
                 }
                 nodes.ask("features finalize");
-                await().atMost(Nodes.TIMEOUT)
-                        .until(() -> nodes.run("checkpoints", "list", "ticks", "--values")
-                                .out()
-                                .contains("muster job"));
                 for (int id : IDS) {
                     drain(nodes, id);
                 }
@@ -100,9 +92,15 @@ class EarlierJobsTest {
         awaitTicks();
     }
 
-    private static void awaitListed(Nodes nodes, String text) {
+    private void runHourly(Nodes nodes) {
+        hourlyRuns++;
+        nodes.ask("jobs run hourly");
+        await().atMost(Nodes.TIMEOUT).until(() -> hourly.size() == hourlyRuns);
+    }
+
+    private static void awaitListed(Nodes nodes, String pattern) {
         await().atMost(Nodes.TIMEOUT)
-                .until(() -> nodes.run("jobs", "list").out().contains(text));
+                .untilAsserted(() -> assertThat(nodes.run("jobs", "list").out()).containsPattern(pattern));
     }
 
     /** Waits for another tick, and checks all runs so far. */
@@ -114,6 +112,6 @@ class EarlierJobsTest {
                 .isEqualTo(LongStream.range(seen.get(0), seen.get(0) + seen.size())
                         .boxed()
                         .toList());
-        assertThat(hourly).hasSizeLessThan(2);
+        assertThat(hourly).hasSizeLessThanOrEqualTo(hourlyRuns);
     }
 }

@@ -31,7 +31,7 @@ public final class SimSettings {
     public static final List<String> ELECTIONS = List.of("primary", "compactor");
 
     /** The format level of the previous release, at which a cluster stays until it is finalized. */
-    public static final int PREVIOUS_LEVEL = 8;
+    public static final int PREVIOUS_LEVEL = 9;
 
     private final ClusterShape shape;
     private final Settings common;
