@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Writes the fixtures of one format level. See docs/compatibility-guards.md.
-# Usage: write-fixtures.sh DISTRIBUTION LEVEL [COMMIT [EARLIER]]     Needs the loopback ports 14700 to 14704.
+# Usage: write-fixtures.sh DISTRIBUTION LEVEL [COMMIT [EARLIER]]     Needs the loopback ports 14700 to 14705.
 #   COMMIT    the release that DISTRIBUTION was built from; it becomes part of the directory name
 #   EARLIER   a distribution below LEVEL that creates the cluster; required unless LEVEL is the newest of DISTRIBUTION
 set -euo pipefail
@@ -33,6 +33,8 @@ anonymize() { sed "s#$work#/srv/muster#g"; }
 unfenced() { [[ $(admin brokers list -o json | grep -c '"state": "UNFENCED"') == "$1" ]]; }
 is_forgotten() { [[ $(admin brokers list -o json) != *"\"id\": $1,"* ]]; }
 has_history() { [[ $(admin history --limit 50) == *"$1"* ]]; }
+has_checkpoints() { [[ $(admin checkpoints list "$1" -o json) == *'"partition": 0'* ]]; }
+has_failed_job() { [[ $(admin jobs list --failing) == *sync* ]]; }
 has_new_snapshot() { [[ -n $(find node-1 -name 'snapshot.*[0-9]' -newer changed) ]]; }
 
 await() {
@@ -168,7 +170,14 @@ if ((level >= 8)); then
     await admin checkpoints clear ledger
     admin checkpoints set ledger/1 --base64 AP8=
     admin resources resume ledger
-    answers+=("checkpoints list --values")
+    format 7 process.roles=broker
+    sed -i 's/:14707$/:14705/' 7.properties
+    java -XX:TieredStopAtLevel=1 -Duser.timezone=Asia/Tokyo -cp "$home/lib/*" "$here/programs/JobBroker.java" 7.properties >7.log 2>&1 &
+    pids[7]=$!
+    await has_failed_job
+    await has_checkpoints report
+    await has_checkpoints sweep
+    answers+=("checkpoints list --values" "jobs list")
 fi
 if ((level >= 9)); then
     admin resources create trusting --partitions 1 --replicas 1 --proof-of-death always
@@ -192,10 +201,17 @@ if ((level >= 7)); then
 fi
 ((level < 9)) || admin resources alter orders --proof-of-death always
 ((level < 9)) || stop 6
+((level < 8)) || stop 7
 admin resources create late --partitions 1 --replicas 1
 stop 3
 stop 2
 await unfenced 0
+if ((level >= 8)); then # the controller must forget what the owners of the jobs have reported
+    kill -9 "${pids[1]}"
+    wait "${pids[1]}" || true
+    start 1
+    await admin jobs list
+fi
 for answer in "${answers[@]}"; do
     # shellcheck disable=SC2086 # one word for each argument
     admin $answer -o json >"out/answers/${answer// /_}.json"

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 
 /** Brokers with data ids and automatic ids, in the directory layout of a {@link Fixture}. Not thread-safe. */
 final class DataBrokers implements AutoCloseable {
@@ -33,6 +34,13 @@ final class DataBrokers implements AutoCloseable {
                 Muster.builder(config).data(DataDirectory.forced(data).storedExactly(nodes.replicasOf(id))), workload);
     }
 
+    /** A broker without data. Does not wait until it is unfenced. */
+    void joinWithSingletons(int id, List<String> names, Function<String, Workload> workloads) throws IOException {
+        Muster.Builder builder = prepare(Muster.builder(nodes.configure(id, "broker")));
+        names.forEach(name -> builder.singleton(name, workloads.apply(name)));
+        running.add(builder.join());
+    }
+
     Muster start(int id) throws IOException, InterruptedException {
         return unfenced(join(id, witness()));
     }
@@ -48,14 +56,16 @@ final class DataBrokers implements AutoCloseable {
     }
 
     private Muster launch(Muster.Builder builder, Workload workload) {
-        Muster broker = builder.formatIfBlank(Fixture.CLUSTER_ID)
-                .set("shutdown.timeout.ms", "1000")
-                .shutdownHook(false)
-                .onFailure(exit -> failures.add(exit.reason()))
-                .handlesAll()
-                .join(workload);
+        Muster broker = prepare(builder).handlesAll().join(workload);
         running.add(broker);
         return broker;
+    }
+
+    private Muster.Builder prepare(Muster.Builder builder) {
+        return builder.formatIfBlank(Fixture.CLUSTER_ID)
+                .set("shutdown.timeout.ms", "1000")
+                .shutdownHook(false)
+                .onFailure(exit -> failures.add(exit.reason()));
     }
 
     private static Workload witness() {

@@ -75,6 +75,11 @@ record Fixture(int level, String directory) {
         return Files.exists(file("").resolve("answers"));
     }
 
+    /** True if it has the jobs and the reserved tags of {@code JobBroker}. */
+    boolean hasJobs() {
+        return Files.exists(file("").resolve("answers/jobs_list.json"));
+    }
+
     Path file(String name) {
         Path file = Baseline.HOME.resolve("fixtures/" + directory).resolve(name);
         assertThat(file)
@@ -108,9 +113,9 @@ record Fixture(int level, String directory) {
         return found;
     }
 
-    /** The releases up to level 8 did. No broker runs, so all their partitions are under-replicated. */
+    /** The releases before 0.6.0 did. No broker runs, so all their partitions are under-replicated. */
     private boolean countsStoppedCopies() {
-        return level <= 8;
+        return level <= 8 && !equals(ofRelease("7e66b386", 8));
     }
 
     /** Each recorded value that the current JSON lacks or changes. New fields are allowed. */

@@ -8,19 +8,32 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.muster.Muster;
+import io.muster.Workloads;
 import io.muster.agent.Ownership;
 import io.muster.agent.Workload;
 import io.muster.cli.cluster.Contexts;
+import io.muster.controller.placement.rules.Candidacies;
+import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.image.broker.CodeTags;
+import io.muster.metadata.image.broker.JobOrigins;
+import io.muster.metadata.image.broker.StoredLists;
+import io.muster.metadata.image.resource.Resource;
 import io.muster.metadata.record.Feature;
 import io.muster.metadata.record.LogCodec;
+import io.muster.metadata.snapshot.SnapshotFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -36,7 +49,12 @@ class StoredDataTest {
             Fixture.ofRelease("7072b79b", 6),
             Fixture.ofRelease("0c7de5a6", 7),
             Fixture.ofRelease("6c4ffe96", 8),
-            Fixture.ofRelease("13cd04c8", 8));
+            Fixture.ofRelease("13cd04c8", 8),
+            Fixture.ofRelease("7e66b386", 8),
+            Fixture.ofRelease("7e66b386", 9));
+
+    /** The singletons of {@code JobBroker}. */
+    private static final List<String> JOBS = List.of("report", "sweep", "sync");
 
     @TempDir
     Path dir;
@@ -68,6 +86,37 @@ class StoredDataTest {
         assertThat(verified.get("snapshotsCompared").getAsInt()).isPositive();
     }
 
+    static Stream<Fixture> withJobs() {
+        return levels().filter(Fixture::hasJobs);
+    }
+
+    @ParameterizedTest
+    @MethodSource("withJobs")
+    void theReservedTagsAndTheStateOfJobsKeepTheirMeaning(Fixture fixture) throws IOException {
+        MetadataImage image = SnapshotFile.read(fixture.file("cluster.backup"));
+
+        Broker owner = image.broker(7).orElseThrow();
+        assertThat(JOBS).allMatch(job -> owner.carries(CodeTags.of(job)));
+        assertThat(owner.configuredTags()).containsEntry("muster.time.zone", "Asia/Tokyo");
+        assertThat(JobOrigins.in(owner.configuredTags()))
+                .isEqualTo(JobOrigins.of("shop", Map.of("sweep", "shop.Sweeper")));
+        assertThat(StoredLists.isMissingOn(owner)).isTrue();
+        assertThat(StoredLists.isMissingOn(image.broker(2).orElseThrow())).isFalse();
+        assertThat(JOBS)
+                .map(job -> image.resource(job).orElseThrow())
+                .allMatch(Resource::isOptional)
+                .allMatch(CodeTags::isSingleton);
+        assertThat(image.resources())
+                .filteredOn(resource -> Candidacies.isElection(image, resource))
+                .map(Resource::name)
+                .isEqualTo(Feature.CANDIDACY.isIn(fixture.level()) ? List.of("primary") : List.of());
+        assertThat(image.checkpoints()
+                        .failingJobs()
+                        .mapToObj(slot -> image.partitionAt(slot).resource().name())
+                        .toList())
+                .isEqualTo(Feature.JOB_RECORDS.isIn(fixture.level()) ? List.of("sync") : List.of());
+    }
+
     @ParameterizedTest
     @MethodSource("levels")
     @Tag("gate")
@@ -87,6 +136,9 @@ class StoredDataTest {
                     .isEmpty();
 
             assertBrokersLeadEverything(fixture, nodes, dataBrokers);
+            if (fixture.hasJobs()) {
+                assertJobsResume(nodes, dataBrokers);
+            }
             if (Files.exists(dir.resolve("node-auto"))) { // its broker was forgotten
                 assertThat(dataBrokers.startAutomatic("node-new").nodeId()).isEqualTo(100_001);
                 assertThat(dataBrokers.startAutomatic("node-auto").nodeId()).isEqualTo(100_000);
@@ -208,10 +260,35 @@ class StoredDataTest {
         JsonObject recorded = parse(Files.readString(fixture.file("answers/partitions_list.json")));
         await().atMost(Nodes.TIMEOUT)
                 .untilAsserted(() -> assertThat(epochs)
-                        .hasSize(recorded.getAsJsonArray("partitions").size()));
+                        .hasSize(recorded.getAsJsonArray("partitions").size() - (fixture.hasJobs() ? JOBS.size() : 0)));
         assertThat(epochs.values())
                 .as("fencing tokens keep rising")
                 .allMatch(epoch -> epoch >= recorded.get("offset").getAsLong());
+    }
+
+    /** A job whose checkpoint is misread runs at once. Only "sweep" has never run. */
+    private static void assertJobsResume(Nodes nodes, DataBrokers dataBrokers) throws IOException {
+        List<String> runs = new CopyOnWriteArrayList<>();
+        Duration pause = Duration.ofDays(36_500);
+        long laterMs = Instant.now().plus(pause.dividedBy(2)).toEpochMilli();
+        ScheduledExecutorService threads = Executors.newSingleThreadScheduledExecutor();
+        try {
+            dataBrokers.joinWithSingletons(
+                    8, JOBS, job -> Workloads.periodicWithCheckpoint(threads, pause, owner -> runs.add(job)));
+            await().atMost(Nodes.TIMEOUT)
+                    .untilAsserted(() -> assertThat(parse(nodes.ask("jobs list"))
+                                    .getAsJsonArray("jobs")
+                                    .asList())
+                            .map(job -> job.getAsJsonObject()
+                                    .getAsJsonObject("state")
+                                    .get("nextRunMs")
+                                    .getAsLong())
+                            .hasSameSizeAs(JOBS)
+                            .allMatch(nextRunMs -> nextRunMs > laterMs));
+            assertThat(runs).containsExactly("sweep");
+        } finally {
+            threads.shutdownNow();
+        }
     }
 
     static void awaitRaise(Nodes nodes) {
