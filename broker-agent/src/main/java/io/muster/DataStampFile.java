@@ -24,7 +24,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Keeps the {@link DataStamp} of a data directory in a file of its own, which 0.5.0 leaves alone, and repeats it in
+ * Keeps the {@link DataStamp} of a data directory in a file of its own, and repeats it in
  * {@code log.dir}. Thread-safe.
  *
  * <p>A stamp is on disk in the data directory before anything else learns it. So no crash or failed write leaves an intact directory with a

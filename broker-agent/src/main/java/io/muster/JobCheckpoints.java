@@ -8,7 +8,6 @@ import io.muster.agent.core.port.OwnershipHandle;
 import io.muster.agent.work.Application;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.JobRecord;
-import io.muster.metadata.record.Feature;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -26,10 +25,9 @@ final class JobCheckpoints {
 
     private record Save(long epoch, String text) {}
 
-    /** What there is to save of a record; empty for nothing. 0.5.0 would start the schedule again if it found more than the position. */
+    /** What there is to save of a record; empty for nothing. An ownership that no agent has granted, as in a test, gets only the position. */
     static String text(Ownership ownership, JobRecord record) {
-        boolean hasState = ownership instanceof OwnershipHandle handle
-                && Feature.JOB_RECORDS.isIn(handle.image().formatLevel())
+        boolean hasState = ownership instanceof OwnershipHandle
                 && (record.time() != null || record.state().getFailures() > 0);
         return hasState ? record.text() : record.position();
     }

@@ -98,7 +98,6 @@ public final class Workloads {
      *
      * <p>A crash or a failover may repeat a run. An expired lease does not, if the same broker leads again at the same epoch.
      * The brokers' wall clocks decide; a stored time in the future delays the run by one pause at most.
-     * An upgraded cluster may need {@code muster features finalize} first. Until then nothing is stored, and a warning is logged.
      *
      * @param pause the time from the end of one run to the start of the next
      * @throws IllegalArgumentException unless {@code pause} is positive
@@ -127,7 +126,6 @@ public final class Workloads {
      *
      * <p>A run is repeated only if its broker fails or loses the partition before the save commits. A run that throws counts as done. The
      * brokers' clocks may differ by up to five minutes; a stored run that is further ahead starts the schedule again.
-     * An upgraded cluster may need {@code muster features finalize} first. Until then nothing is stored, and a warning is logged.
      *
      * @since 0.5.0
      */

@@ -72,7 +72,7 @@ record FactComparison(NodeConfig config, StorageIdentity identity, String incarn
         return !Collections.disjoint(key.roles(), config.roles());
     }
 
-    /** A key that only voters use has a prefix, which voters of 0.5.0 expect. */
+    /** A key that only voters use has a prefix, which the voters of the previous release expect too. */
     private static String sharedName(ConfigKey<?> key) {
         return key.roles().contains(Role.BROKER) ? key.name() : Role.CONTROLLER.word() + "/" + key.name();
     }

@@ -251,9 +251,9 @@ class FactComparisonTest {
     }
 
     @Test
-    void aVoterOfAReleaseBefore050IsNamed() {
-        node(2).clearProtocol().setVersion("0.4.0");
-        assertTold("Voter 2 runs a release before 0.5.0 (0.4.0)", "stop all nodes");
+    void aVoterOfAReleaseBefore060IsNamed() {
+        node(2).clearProtocol().setVersion("0.5.0");
+        assertTold("Voter 2 runs a release before 0.6.0 (0.5.0)", "stop all nodes");
     }
 
     @Test

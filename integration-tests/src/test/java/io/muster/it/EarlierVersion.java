@@ -19,8 +19,6 @@ import java.util.stream.Stream;
  * result is cached by commit in {@code $XDG_CACHE_HOME/muster-build}, by default below {@code ~/.cache}, so it survives a clean build. Stateless.
  */
 public enum EarlierVersion {
-    V0_3_0("9dc28271928aca53cb9a91e497188a0d847ff45f", 7),
-    V0_4_0("6c4ffe969926cf4752586c91110f5c9c041755f1", 8),
     V0_5_0("13cd04c8791e6fe86df1dc3b9f54649b0aff8a3e", 8),
     V0_6_0("7e66b38692f27875570cf374db5b13875ed8b51a", 9);
 

@@ -6,6 +6,7 @@ import io.muster.metadata.record.LogCodec;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,15 +25,15 @@ class OlderReleasesIT {
     private final Witness witness = new Witness();
 
     @Test
-    void aNewVoterWaitsBesideTwoOf030() throws Exception {
-        Path old = EarlierVersion.V0_3_0.distributionOrSkip();
-        try (ProcessCluster cluster = start(old)) {
+    void aNewVoterWaitsBesideTwoOf050() throws Exception {
+        Path old = EarlierVersion.V0_5_0.distributionOrSkip();
+        try (ProcessCluster cluster = start(old, 0)) {
             NodeProcess first = cluster.node(1);
             restart(first, NEW);
-            awaitOutput(cluster, first, "runs a release before 0.5.0");
+            awaitOutput(cluster, first, "runs a release before 0.6.0");
             assertThat(first.output()).contains(FULL_STOP);
             cluster.create("beside", 2, 1);
-            assertThat(cluster.quorum().getFormatLevel()).isEqualTo(7);
+            assertThat(cluster.quorum().getFormatLevel()).isEqualTo(8);
 
             restart(first, old);
             cluster.awaitUnfenced(1, 2, 3);
@@ -46,28 +47,36 @@ class OlderReleasesIT {
     }
 
     @Test
-    void aNodeOf040IsRefusedBesideTwoNewOnes() throws Exception {
-        Path old = EarlierVersion.V0_4_0.distributionOrSkip();
-        try (ProcessCluster cluster = start(old)) {
+    void nodesOf050AreRefusedBesideTwoNewOnes() throws Exception {
+        Path old = EarlierVersion.V0_5_0.distributionOrSkip();
+        try (ProcessCluster cluster = start(old, 1)) {
             cluster.nodes().forEach(NodeProcess::kill);
             start(cluster.node(1), NEW);
             start(cluster.node(2), NEW);
             cluster.awaitUnfenced(1, 2);
 
-            NodeProcess late = cluster.node(3);
-            late.start();
-            assertThat(late.awaitExit(60)).as(late.tail()).isNotZero();
-            assertThat(late.output()).contains("Broker 3 runs a release before 0.5.0", FULL_STOP);
+            NodeProcess broker = cluster.node(4);
+            broker.start();
+            assertThat(broker.awaitExit(60)).as(broker.tail()).isNotZero();
+            assertThat(broker.output()).contains("Broker 4 runs a release before 0.6.0", FULL_STOP);
 
-            start(late, NEW);
+            // Either its broker is refused first, or its voter meets the raised log.
+            NodeProcess voter = cluster.node(3);
+            voter.start();
+            assertThat(voter.awaitExit(60)).as(voter.tail()).isNotZero();
+            assertThat(voter.output()).containsAnyOf(FULL_STOP, "upgrade this node", "run a compatible version");
+
+            start(voter, NEW);
+            start(broker, NEW);
+            cluster.awaitUnfenced(4);
             assertWhole(cluster, 6);
         }
     }
 
     @Test
-    void aNewVoterWaitsBeside050UntilTheLevelIsFinalized() throws Exception {
-        Path previous = EarlierVersion.V0_5_0.distributionOrSkip();
-        try (ProcessCluster cluster = start(EarlierVersion.V0_3_0.distributionOrSkip())) {
+    void aNewVoterWaitsBeside060UntilTheLevelIsFinalized() throws Exception {
+        Path previous = EarlierVersion.V0_6_0.distributionOrSkip();
+        try (ProcessCluster cluster = start(EarlierVersion.V0_5_0.distributionOrSkip(), 0)) {
             cluster.nodes().forEach(NodeProcess::kill);
             cluster.nodes().forEach(node -> start(node, previous));
             cluster.awaitUnfenced(1, 2, 3);
@@ -75,7 +84,7 @@ class OlderReleasesIT {
             NodeProcess first = cluster.node(1);
             restart(first, NEW);
             awaitOutput(cluster, first, "To upgrade node by node, run 'muster features finalize'");
-            assertThat(cluster.quorum().getFormatLevel()).isEqualTo(7);
+            assertThat(cluster.quorum().getFormatLevel()).isEqualTo(8);
 
             Distribution.Result done = Distribution.run("features", "finalize", "--bootstrap", cluster.bootstrap());
             assertThat(done.exitCode()).as(done.all()).isZero();
@@ -84,12 +93,12 @@ class OlderReleasesIT {
         }
     }
 
-    private ProcessCluster start(Path release) {
-        ProcessCluster cluster = ProcessCluster.prepare(dir, 3, 0, witness.nodeArgs(), Map.of());
+    private ProcessCluster start(Path release, int brokers) {
+        ProcessCluster cluster = ProcessCluster.prepare(dir, 3, brokers, witness.nodeArgs(), Map.of());
         try {
             cluster.setPatience(Duration.ofSeconds(60));
             cluster.nodes().forEach(node -> start(node, release));
-            cluster.awaitUnfenced(1, 2, 3);
+            cluster.awaitUnfenced(IntStream.rangeClosed(1, 3 + brokers).toArray());
             cluster.create("orders", 6, 2);
             return cluster;
         } catch (RuntimeException | Error e) {

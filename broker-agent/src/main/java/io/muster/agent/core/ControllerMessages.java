@@ -120,9 +120,7 @@ final class ControllerMessages {
             return;
         }
         waitForReleases(renewal.getReleaseTimeoutMs());
-        if (renewal.getSessionTimeoutMs() > 0) {
-            leases.sessionTimeout(renewal.getSessionTimeoutMs());
-        }
+        leases.sessionTimeout(renewal.getSessionTimeoutMs());
         ownerships.checkpoints().confirmed();
         steps.renewed(renewal, feed.image().nextOffset(), nowNs);
         if (renewal.getCommittedOffset() < feed.committedOffset()) {

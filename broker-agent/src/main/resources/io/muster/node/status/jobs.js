@@ -8,7 +8,7 @@ import {age, answered, badge, brokerLink, card, choices, choose, duration, field
 
 /** The clocks of the controller and of the owner may differ. */
 const OVERDUE_AFTER_MS = 60_000;
-const TONES = {IDLE: '', UNKNOWN: '', UNSERVED: 'bad', PAUSED: 'warn', DORMANT: 'warn'};
+const TONES = {IDLE: '', UNSERVED: 'bad', PAUSED: 'warn', DORMANT: 'warn'};
 
 /** @param {Message} job */
 function activity({activity: name, state}) {

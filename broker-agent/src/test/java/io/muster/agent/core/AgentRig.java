@@ -310,6 +310,7 @@ final class AgentRig implements AgentOutputs, AgentListener {
                         OptionalReleases.newBuilder().setOffset(offset).build()))
                 .setRollout(rollout)
                 .setState(BrokerState.UNFENCED)
+                .setSessionTimeoutMs(settings.sessionTimeoutMs())
                 .setCommittedOffset(offset);
     }
 

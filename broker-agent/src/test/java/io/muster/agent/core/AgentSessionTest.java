@@ -13,14 +13,19 @@ import io.muster.error.MusterException;
 import io.muster.log.v1.BrokerState;
 import io.muster.log.v1.Record;
 import io.muster.metadata.image.Generation;
+import io.muster.metadata.record.PeerVersion;
 import io.muster.rpc.v1.AddressState;
 import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.RefusalCode;
 import io.muster.rpc.v1.Register;
 import io.muster.rpc.v1.Registration;
+import io.muster.rpc.v1.SessionDown;
+import io.muster.rpc.v1.SessionRefused;
 import io.muster.rpc.v1.SessionUp;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class AgentSessionTest {
     private final AgentRig rig = new AgentRig();
@@ -277,13 +282,44 @@ class AgentSessionTest {
         assertThat(rig.core.because()).isEqualTo("this is cluster x");
     }
 
-    @Test
-    void aBrokerWaitsForAnOlderControllerAndNamesTheUpgradeSteps() {
+    private void refuseVersion(int protocol) {
         rig.core.start(rig.nowNs);
-        rig.refuseNext(RefusalCode.UNSUPPORTED_VERSION, "The cluster writes 7.", "");
+        rig.pass(500);
+        rig.connect();
+        rig.down(SessionDown.newBuilder()
+                .setRefused(SessionRefused.newBuilder()
+                        .setCode(RefusalCode.UNSUPPORTED_VERSION)
+                        .setMessage("The cluster writes 7.")
+                        .setProtocol(protocol))
+                .build());
+    }
+
+    @Test
+    void aBrokerEndsIfAControllerOfItsOwnProtocolRefusesItsVersion() {
+        refuseVersion(PeerVersion.PROTOCOL);
+
+        assertThat(rig.core.state()).isEqualTo(AgentState.FAILED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, PeerVersion.PROTOCOL - 1})
+    void aBrokerWaitsForAnOlderControllerAndNamesTheUpgradeSteps(int protocol) {
+        refuseVersion(protocol);
 
         assertThat(rig.core.state()).isEqualTo(AgentState.JOINING);
         assertThat(rig.core.because()).contains("The cluster writes 7.", "muster features finalize", "stop all nodes");
+    }
+
+    @Test
+    void aRegistrationThatStaysInvalidEndsTheBrokerWithTheReason() {
+        rig.core.start(rig.nowNs);
+        for (int i = 0; i < 100 && rig.core.failure() == null; i++) {
+            rig.pass(500);
+            rig.core.connected(rig.stream, rig.nowNs);
+            rig.refuse(RefusalCode.BAD_REQUEST, "it is refused", "");
+        }
+
+        assertThat(rig.core.failure()).hasMessage("it is refused");
     }
 
     @Test

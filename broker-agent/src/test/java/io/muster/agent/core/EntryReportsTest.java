@@ -11,7 +11,6 @@ import io.muster.agent.core.port.ElectionEntry;
 import io.muster.agent.script.IdleWorkload;
 import io.muster.client.status.RolloutGates;
 import io.muster.log.v1.CandidacyRecord;
-import io.muster.log.v1.FormatLevelRecord;
 import io.muster.log.v1.OwnershipMode;
 import io.muster.log.v1.Record;
 import io.muster.log.v1.ResourceRecord;
@@ -32,12 +31,6 @@ class EntryReportsTest {
     private static final Workload UNUSED = new IdleWorkload();
 
     private final AgentRig rig = new AgentRig().active();
-
-    private void setLevel(int level) {
-        rig.apply(rig.log.append(Record.newBuilder()
-                .setFormatLevel(FormatLevelRecord.newBuilder().setLevel(level))
-                .build()));
-    }
 
     private ElectionEntry enter() {
         ElectionEntry entry = rig.entries().open(NAME, UNUSED, rig.nowNs);
@@ -89,7 +82,6 @@ class EntryReportsTest {
 
     @Test
     void aGrantThatCrossesAWithdrawalIsReleasedWithoutLeadAndIsNoFailure() {
-        setLevel(9);
         ElectionEntry entry = enter();
         assertThat(rig.heartbeats()).flatMap(Heartbeat::getEnteredElectionsList).containsExactly(entry.ref());
         leave(entry);
@@ -109,7 +101,6 @@ class EntryReportsTest {
 
     @Test
     void aLaterEntryDoesNotLeadByTheGrantOfAnEarlierOne() {
-        setLevel(9);
         ElectionEntry first = enter();
         leave(first);
         ElectionEntry second = enter();
@@ -129,7 +120,6 @@ class EntryReportsTest {
 
     @Test
     void leavingDuringLeadClosesTheGuardAndIsNoFailure() {
-        setLevel(9);
         ElectionEntry entry = enter();
         grant(entry);
         rig.returnAll();
@@ -145,7 +135,6 @@ class EntryReportsTest {
 
     @Test
     void anOwnerThatHasLeftIsNotReportedAsServingWhileTheLogLags() {
-        setLevel(9);
         ElectionEntry entry = enter();
         grant(entry);
         rig.finishCalls();
@@ -162,25 +151,7 @@ class EntryReportsTest {
     }
 
     @Test
-    void theRefusalAtLevelEightSaysSoAndEndsWithFinalize() {
-        setLevel(8);
-        ElectionEntry entry = enter();
-        rig.passWithLease(3000);
-        assertThat(entry.refusal()).contains("election primary", "format level 9", "muster features finalize");
-        assertThat(rig.heartbeats()).flatMap(Heartbeat::getEnteredElectionsList).isEmpty();
-
-        setLevel(9);
-        rig.passWithLease(100);
-        assertThat(rig.heartbeats()).flatMap(Heartbeat::getEnteredElectionsList).containsExactly(entry.ref());
-        assertThat(entry.refusal()).as("a wait that begins now must not throw").isEmpty();
-        grant(entry);
-
-        assertThat(rig.finishCalls()).containsExactly(CallbackKind.PREPARE, CallbackKind.LEAD);
-    }
-
-    @Test
     void aRefusedEntryIsRepeatedOnceASecondUntilItIsClosed() {
-        setLevel(9);
         ElectionEntry entry = enter();
         rig.down(SessionDown.newBuilder()
                 .setEntryRefusal(EntryRefusal.newBuilder().setEntry(entry.ref()).setMessage("No room."))

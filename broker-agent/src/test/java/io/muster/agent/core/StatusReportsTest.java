@@ -282,7 +282,6 @@ class StatusReportsTest {
                         .setDataFreeBytes(5)
                         .setDataTotalBytes(100)
                         .setRollout(rig.core.rollout())
-                        .setHonorsCodeTags(true)
                         .build());
     }
 

@@ -15,7 +15,7 @@ import io.muster.rpc.v1.Heartbeat;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** An application without a list of its stored partitions. The rig's controller ignores that, like one of 0.5.0. */
+/** An application without a list of its stored partitions. The rig's controller ignores that. */
 class StoredListCheckTest {
     private static final int ME = AgentRig.ME;
 

@@ -2,6 +2,8 @@ package io.muster.agent.script;
 
 import io.grpc.BindableService;
 import io.grpc.stub.StreamObserver;
+import io.muster.config.BrokerKeys;
+import io.muster.config.Settings;
 import io.muster.log.v1.BrokerState;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.rpc.v1.ControllerNotice;
@@ -159,6 +161,7 @@ public final class ScriptedController extends SessionServiceGrpc.SessionServiceI
                         .setOptionalReleases(OptionalReleases.newBuilder()
                                 .setOffset(log.image().nextOffset()))
                         .setState(state)
+                        .setSessionTimeoutMs(Settings.DEFAULTS.get(BrokerKeys.SESSION_TIMEOUT_MS))
                         .setCommittedOffset(log.image().nextOffset())
                         .setMayStop(heartbeat.getWantsToStop() && !leads && !releases))
                 .build());

@@ -8,7 +8,6 @@ import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.CodeTags;
 import io.muster.metadata.image.resource.Resource;
-import io.muster.metadata.record.Feature;
 import io.muster.rpc.v1.JobInfo;
 import io.muster.rpc.v1.JobInfo.Activity;
 import io.muster.rpc.v1.JobState;
@@ -66,16 +65,7 @@ public final class ObservedJobs {
     }
 
     private boolean hasReportedAll(PartitionState state) {
-        return observation.service(state) == Service.SERVED
-                && !reports.isIncomplete(state.leader())
-                && !hasOldOwner(state);
-    }
-
-    /** True if its owner runs 0.5.0, which neither reports jobs nor takes orders. */
-    public boolean hasOldOwner(PartitionState state) {
-        return image.broker(state.owner())
-                .filter(owner -> !Feature.JOB_RECORDS.isIn(owner.maxFormatLevel()))
-                .isPresent();
+        return observation.service(state) == Service.SERVED && !reports.isIncomplete(state.leader());
     }
 
     private Optional<JobState> savedState(PartitionState state) {
@@ -93,7 +83,7 @@ public final class ObservedJobs {
                     : Activity.PAUSED;
         }
         if (entry == null || !isCurrent(entry, state)) {
-            return hasOldOwner(state) ? Activity.UNKNOWN : Activity.UNSERVED;
+            return Activity.UNSERVED;
         }
         boolean isServed = observation.service(state) == Service.SERVED;
         if (entry.state().getRunningSinceMs() > 0 && (isServed || observation.waitsForOwner(state))) {
@@ -119,7 +109,6 @@ public final class ObservedJobs {
         return (wasReported
                         || saved.filter(each -> JobRecord.isFailing(each.value()))
                                 .isPresent())
-                && !hasOldOwner(state)
                 && isJob(state);
     }
 
@@ -150,7 +139,7 @@ public final class ObservedJobs {
         if (activity != Activity.RUNNING) {
             job.clearRunningSinceMs();
         }
-        if (activity == Activity.PAUSED || activity == Activity.DORMANT || activity == Activity.UNKNOWN) {
+        if (activity == Activity.PAUSED || activity == Activity.DORMANT) {
             job.clearNextRunMs();
         }
         return JobInfo.newBuilder()

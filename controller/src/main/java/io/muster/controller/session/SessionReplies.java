@@ -7,6 +7,7 @@ import io.muster.rpc.v1.HandOverRequest;
 import io.muster.rpc.v1.HandOverRequests;
 import io.muster.rpc.v1.LeaseRenewal;
 import io.muster.rpc.v1.RefusalCode;
+import io.muster.rpc.v1.Registered;
 import io.muster.rpc.v1.SessionDown;
 import io.muster.rpc.v1.SessionRefused;
 import java.util.List;
@@ -38,7 +39,7 @@ final class SessionReplies {
     void registered(long epoch) {
         SessionSettings settings = context.settings();
         send(SessionDown.newBuilder()
-                .setRegistered(CapabilityFlags.registered()
+                .setRegistered(Registered.newBuilder()
                         .setBrokerEpoch(epoch)
                         .setProtocol(PeerVersion.PROTOCOL)
                         .setLogId(context.image().logId())

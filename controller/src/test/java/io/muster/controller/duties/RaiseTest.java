@@ -49,7 +49,7 @@ class RaiseTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 5, 7, 8})
+    @ValueSource(ints = {1, 5, 7, 8, 9})
     void oneBatchBringsTheLevelAndTheTermsAndKeepsTheLongerBound(int level) {
         leadOldLog(level);
         rig.lead();
@@ -66,14 +66,14 @@ class RaiseTest {
     void nothingIsDecidedWhileAnOlderVoterAnswers() {
         var objection = new AtomicReference<>(Optional.of("Voter 2 is too old."));
         rig.controller.checkRaiseBy(() -> CompletableFuture.completedStage(objection.get()));
-        leadOldLog(7);
+        leadOldLog(8);
 
         assertThat(rig.new Client(1).register().last().getRefused().getCode()).isEqualTo(RefusalCode.OVERLOADED);
         assertThat(Rig.codeOf(rig.submit(new RegisterBroker(Rig.broker(2, "i2"), false))))
                 .isEqualTo(ErrorCode.OVERLOADED);
         rig.pass(5_000);
         assertThat(rig.log.image().nextOffset()).isOne();
-        assertThat(rig.quorum.committed()).allMatch(slot -> slot.entry().getFormatLevel() <= 7);
+        assertThat(rig.quorum.committed()).allMatch(slot -> slot.entry().getFormatLevel() <= 8);
 
         objection.set(Optional.empty());
         rig.pass(1_100);
@@ -81,8 +81,8 @@ class RaiseTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 0.5.0+13cd04c8, true", "0, 0.4.0, false", "0, '', false", "1, 0.6.0, true", "2, 0.7.0, true"})
-    void aBrokerBefore050IsRefusedEvenIfItIsRegistered(int protocol, String version, boolean isAccepted) {
+    @CsvSource({"0, 0.5.0+13cd04c8, false", "0, '', false", "1, 0.6.0, true", "2, 0.7.0, true"})
+    void aBrokerBefore060IsRefusedEvenIfItIsRegistered(int protocol, String version, boolean isAccepted) {
         rig.lead().join(1);
         Rig.Client client = rig.new Client(1);
         Register.Builder register = Register.newBuilder()

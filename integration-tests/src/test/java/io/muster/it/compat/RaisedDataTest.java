@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.muster.Candidacy;
 import io.muster.DataDirectory;
 import io.muster.MemberState;
 import io.muster.Muster;
@@ -121,6 +122,23 @@ class RaisedDataTest {
         }
     }
 
+    @Test
+    void aClusterThatWasNeverFinalizedGetsTheFeaturesOfLevelNine() throws Exception {
+        Fixture unfinalized = Fixture.ofRelease("7e66b386", 8);
+        unfinalized.unpack(dir);
+        try (Nodes nodes = new Nodes(dir);
+                DataBrokers brokers = new DataBrokers(nodes, dir)) {
+            open(unfinalized, nodes, dir);
+
+            assertThat(history(nodes)).anyMatch(sentence -> sentence.startsWith(RAISE) && sentence.contains("(was 8)"));
+            assertThat(nodes.ask("resources alter orders --proof-of-death always"))
+                    .contains("immediate failover");
+            try (Candidacy candidacy = brokers.start(2).enter("primary")) {
+                assertThat(candidacy.awaitOwnership(Nodes.TIMEOUT)).isPresent();
+            }
+        }
+    }
+
     @ParameterizedTest
     @MethodSource("withBackup")
     void theBackupOfARunningClusterIsRestored(Fixture fixture) throws IOException {
@@ -139,7 +157,7 @@ class RaisedDataTest {
     }
 
     private static boolean needsRaise(Fixture fixture) {
-        return fixture.level() < LogCodec.OLDEST_RUNNING_LEVEL || fixture.equals(WITHOUT_TERMS);
+        return fixture.level() < LogCodec.OLDEST_RUNNING_LEVEL;
     }
 
     /** Starts the voters, and checks that nothing is lost and that the log was raised once. */

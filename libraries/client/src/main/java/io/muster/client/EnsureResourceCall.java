@@ -12,7 +12,6 @@ import io.muster.rpc.v1.ResourceInfo;
 import io.muster.text.Lengths;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /** One run of {@link MusterAdmin#ensureResource} or {@link MusterAdmin#applyResource}. All its requests share one deadline. Blocks. Used once, by one thread. */
@@ -37,34 +36,29 @@ final class EnsureResourceCall {
     }
 
     ResourceInfo ensure() {
-        return createOr(this::createWhenPossible, this::checked);
+        return createOr(this::checked);
     }
 
-    /** Does not wait for brokers. A spec that contradicts the existing resource is INVALID_ARGUMENT, which tells it from a refused creation. */
-    ResourceInfo ensureNow() {
-        return createOr(() -> create(options), this::checkedDeclaration);
-    }
-
-    /** @throws MusterException INVALID_ARGUMENT if the spec contradicts the resource */
-    ResourceInfo checkedDeclaration(ResourceInfo found) {
+    /** @throws MusterException INVALID_ARGUMENT if the spec contradicts the resource, which tells it from a refused creation */
+    void checkDeclaration(ResourceInfo found) {
         try {
-            return checked(found);
+            checked(found);
         } catch (MusterException e) {
             throw new MusterException(ErrorCode.INVALID_ARGUMENT, String.valueOf(e.getMessage()), e);
         }
     }
 
     ResourceInfo apply() {
-        return createOr(this::createWhenPossible, this::altered);
+        return createOr(this::altered);
     }
 
-    private ResourceInfo createOr(Supplier<ResourceInfo> creation, UnaryOperator<ResourceInfo> ifExists) {
+    private ResourceInfo createOr(UnaryOperator<ResourceInfo> ifExists) {
         Optional<ResourceInfo> existing = find(first);
         if (existing.isPresent()) {
             return ifExists.apply(existing.get());
         }
         try {
-            return creation.get();
+            return createWhenPossible();
         } catch (MusterException e) {
             if (e.code() != ErrorCode.ALREADY_EXISTS) {
                 throw e;

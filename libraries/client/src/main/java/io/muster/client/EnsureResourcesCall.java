@@ -1,6 +1,5 @@
 package io.muster.client;
 
-import io.grpc.Status;
 import io.muster.client.transport.ErrorStatus;
 import io.muster.client.transport.MessageLimits;
 import io.muster.error.ErrorCode;
@@ -10,12 +9,12 @@ import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.EnsureResourcesReply;
 import io.muster.rpc.v1.EnsureResourcesReply.Outcome;
 import io.muster.rpc.v1.EnsureResourcesRequest;
+import io.muster.rpc.v1.ResourceInfo;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Consumer;
 
 /** One attempt to create many resources, which does not wait for brokers. Blocks. Used once, by one thread. */
 final class EnsureResourcesCall {
@@ -33,7 +32,7 @@ final class EnsureResourcesCall {
         this.specs = specs;
     }
 
-    /** Returns, by name, why a resource is not as specified; see {@link EnsureResourceCall#ensureNow}. */
+    /** Returns, by name, why a resource is not as specified; see {@link EnsureResourceCall#checkDeclaration}. */
     Map<String, MusterException> run() {
         List<CreateResourceRequest> next = new ArrayList<>();
         long bytes = 0;
@@ -61,27 +60,24 @@ final class EnsureResourcesCall {
         try {
             reply = calls.call().ask(stub -> stub.ensureResources(request));
         } catch (MusterException e) {
-            if (Status.fromThrowable(e).getCode() == Status.Code.UNIMPLEMENTED) { // a controller of 0.5.0
-                resources.forEach(resource -> attempt(resource.getName(), EnsureResourceCall::ensureNow));
-            } else {
-                resources.forEach(resource -> failures.put(resource.getName(), e));
-            }
+            resources.forEach(resource -> failures.put(resource.getName(), e));
             return;
         }
         for (int i = 0; i < request.getResourcesCount(); i++) {
             String name = request.getResources(i).getName();
             Outcome outcome = reply.getOutcomes(i);
             if (outcome.hasResource()) {
-                attempt(name, call -> call.checkedDeclaration(outcome.getResource()));
+                check(name, outcome.getResource());
             } else {
                 failures.put(name, refusal(outcome));
             }
         }
     }
 
-    private void attempt(String name, Consumer<EnsureResourceCall> step) {
+    private void check(String name, ResourceInfo found) {
         try {
-            step.accept(new EnsureResourceCall(name, Objects.requireNonNull(specs.get(name)), options, calls.call()));
+            new EnsureResourceCall(name, Objects.requireNonNull(specs.get(name)), options, calls.call())
+                    .checkDeclaration(found);
         } catch (MusterException e) {
             failures.put(name, e);
         }

@@ -344,7 +344,7 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
 
     /**
      * Runs a periodic job once on its owner, after any run in progress. Completes when the owner has accepted that; {@link #listJobs} shows the
-     * outcome. Fails with FAILED_PRECONDITION if the job is paused, dormant or unserved, or its owner runs 0.5.0.
+     * outcome. Fails with FAILED_PRECONDITION if the job is paused, dormant or unserved.
      *
      * @since 0.6.0
      */
@@ -542,10 +542,10 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
     /**
      * Transfers leadership of the quorum, and with it the role of the controller, to the given voter or else to the most up-to-date one. The
      * reply names the new leader. A transfer to the current leader changes nothing. Fails with NOT_FOUND if the target is not a voter, and with
-     * FAILED_PRECONDITION if it is down or behind, or the controller's version does not support targets.
+     * FAILED_PRECONDITION if it is down or behind.
      */
     public CompletionStage<ChangeReply> transferController(TransferControllerRequest request) {
-        return calls.read(stub -> TransferCall.send(stub, request));
+        return calls.read(stub -> stub.transferController(request));
     }
 
     /**

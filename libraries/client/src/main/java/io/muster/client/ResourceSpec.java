@@ -98,7 +98,7 @@ public record ResourceSpec(
 
     /**
      * Its partitions move at once when their owner is proved dead, although they are leased. Use it only if no proxy between nodes preserves
-     * both IP addresses and both ports: the exit of such a proxy forges the proof, and causes two owners. Needs format level 9.
+     * both IP addresses and both ports: the exit of such a proxy forges the proof, and causes two owners.
      *
      * @since 0.6.0
      */

@@ -8,14 +8,10 @@ import io.grpc.stub.StreamObserver;
 import io.muster.client.transport.ErrorStatus;
 import io.muster.error.MusterException;
 import io.muster.rpc.v1.AdminServiceGrpc;
-import io.muster.rpc.v1.CreateResourceReply;
-import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.DescribeNodeReply;
 import io.muster.rpc.v1.DescribeNodeRequest;
 import io.muster.rpc.v1.EnsureResourcesReply;
 import io.muster.rpc.v1.EnsureResourcesRequest;
-import io.muster.rpc.v1.ListResourcesReply;
-import io.muster.rpc.v1.ListResourcesRequest;
 import io.muster.rpc.v1.NodeServiceGrpc;
 import io.muster.shaded.io.grpc.netty.NettyServerBuilder;
 import java.io.IOException;
@@ -33,24 +29,9 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(50)
 class EnsureResourcesCallTest {
     private final List<Integer> requestSizes = new CopyOnWriteArrayList<>();
-    private final List<String> createdSingly = new CopyOnWriteArrayList<>();
     private final Map<String, ResourceSpec> specs = new LinkedHashMap<>();
 
-    /** A controller of 0.5.0 without resources. */
-    private class Older extends AdminServiceGrpc.AdminServiceImplBase {
-        @Override
-        public void listResources(ListResourcesRequest request, StreamObserver<ListResourcesReply> reply) {
-            answer(reply, ListResourcesReply.getDefaultInstance());
-        }
-
-        @Override
-        public void createResource(CreateResourceRequest request, StreamObserver<CreateResourceReply> reply) {
-            createdSingly.add(request.getName());
-            answer(reply, CreateResourceReply.getDefaultInstance());
-        }
-    }
-
-    private final class WithoutBrokers extends Older {
+    private final class WithoutBrokers extends AdminServiceGrpc.AdminServiceImplBase {
         @Override
         public void ensureResources(EnsureResourcesRequest request, StreamObserver<EnsureResourcesReply> reply) {
             requestSizes.add(request.getResourcesCount());
@@ -106,15 +87,5 @@ class EnsureResourcesCallTest {
 
         assertThat(requestSizes).containsExactly(250, 50, 1, 1);
         assertThat(failures.values()).hasSize(302).allMatch(ErrorStatus::isBrokerShortage);
-        assertThat(createdSingly).isEmpty();
-    }
-
-    @Test
-    void anOlderControllerGetsOneRequestForEachResource() throws IOException {
-        specs.put("orders", ResourceSpec.of(1, 1));
-        specs.put("invoices", ResourceSpec.of(1, 1));
-
-        assertThat(ensureAt(new Older())).isEmpty();
-        assertThat(createdSingly).containsExactly("orders", "invoices");
     }
 }

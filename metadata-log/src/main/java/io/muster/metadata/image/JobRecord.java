@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What a periodic job knows of itself, and its text in the partition's checkpoint. The text begins with the <em>position</em> from which the
- * schedule continues. That is all that 0.5.0 reads and an operator writes. From format level 9, the state and a mark follow:
+ * schedule continues. That is all that an operator writes, and a checkpoint from below format level 9 has. Otherwise the state and a mark follow:
  *
  * <pre>{@code DUE START END | schedule: "cron @daily" next_run_ms: 1772409600000 ... | muster job}</pre>
  *
@@ -127,14 +127,14 @@ public record JobRecord(
         return time.isBefore(Instant.EPOCH) ? 0 : (time.isAfter(LATEST) ? LATEST : time).toEpochMilli();
     }
 
-    /** The checkpoint below format level 9; empty if there is nothing to continue from. */
+    /** The checkpoint without the state; empty if there is nothing to continue from. */
     public String position() {
         return since != null
                 ? SINCE + since
                 : run.stream().map(Instant::toString).collect(Collectors.joining(" "));
     }
 
-    /** The checkpoint from format level 9. */
+    /** The checkpoint with the state. */
     public String text() {
         String fields = TextFormat.printer()
                 .emittingSingleLine(true)

@@ -1,7 +1,5 @@
 package io.muster.metadata.record;
 
-import java.util.Optional;
-
 /**
  * What a cluster can do only from a format level of the log on, because versions before it cannot read what that writes.
  * A decision that depends on one asks {@link #isIn}; it never looks at the version of any software. A running cluster has all features up to
@@ -11,7 +9,6 @@ public enum Feature {
     LOG_ID(5, "clients and brokers detect a reformatted cluster"),
     FORGOTTEN_COPIES(7, "brokers keep and report the copies that a restore has forgotten"),
     ELECTION_RECORDS(7, "unclean elections appear in the metrics and in 'muster health'"),
-    CHECKPOINTS(8, "the owner of a partition can save a checkpoint for its successor (Ownership.saveCheckpoint)"),
     TRUSTED_PROOF_OF_DEATH(9, "a leased resource can move at once on proof of death (--proof-of-death always)"),
     JOB_RECORDS(9, "a periodic job saves its next run, its time zone and the outcome of its last run"),
     CANDIDACY(9, "a running member can enter and leave an election (Muster.enter)");
@@ -32,14 +29,6 @@ public enum Feature {
     /** What it brings, one clause for operators. */
     public String meaning() {
         return meaning;
-    }
-
-    /** Why a log of this format level cannot store {@code what}, and what to do, as a clause; empty if it can. */
-    public Optional<String> problemAt(int formatLevel, String what) {
-        return isIn(formatLevel)
-                ? Optional.empty()
-                : Optional.of(what + " needs format level " + level + ", and the cluster is at level " + formatLevel
-                        + "; upgrade all nodes, and run 'muster features finalize'");
     }
 
     /** True if a log of this format level has it. */

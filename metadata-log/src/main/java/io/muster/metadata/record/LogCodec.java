@@ -19,7 +19,7 @@ public final class LogCodec {
     /** The format level of a log that names none. */
     public static final int FIRST_LEVEL = 1;
     /** The lowest format level at which a cluster of this software runs. The controller raises a log of an earlier one. */
-    public static final int OLDEST_RUNNING_LEVEL = 8;
+    public static final int OLDEST_RUNNING_LEVEL = 9;
 
     /** The highest format level that this software reads. What is written is the log's own level, a fact in it. */
     public static final int NEWEST_LEVEL = 9;

@@ -6,19 +6,22 @@ import io.muster.text.OneLine;
 /**
  * The software of another node, and whether this one works with it.
  *
- * @param protocol the node's {@link #PROTOCOL}; 0 from 0.5.0 and earlier releases, which differ only in their version
+ * @param protocol the node's {@link #PROTOCOL}: 1 from 0.6.0, and 0 from earlier releases
  */
 public record PeerVersion(int protocol, String version) {
     /** Rises when nodes must know whether their peer has a new behaviour. Of two nodes, the newer one decides whether they work together. */
-    public static final int PROTOCOL = 1;
+    public static final int PROTOCOL = 2;
 
     /** The upgrade from any release. */
     public static final String FULL_STOP = "stop all nodes, copy their directories, and start the new version";
 
-    /** The upgrade from 0.5.0 below {@link LogCodec#OLDEST_RUNNING_LEVEL}. */
-    public static final String FINALIZE = "run 'muster features finalize' while the controller still runs 0.5.0";
+    /** The only earlier release that can share a cluster with this version. */
+    public static final String PREVIOUS = "0.6.0";
 
-    private static final String PREVIOUS = "0.5.0";
+    /** The upgrade from {@link #PREVIOUS} below {@link LogCodec#OLDEST_RUNNING_LEVEL}. */
+    public static final String FINALIZE = "run 'muster features finalize' while the controller still runs " + PREVIOUS;
+
+    private static final int PREVIOUS_PROTOCOL = 1;
     private static final int VERSION_CHARS_MAX = 40;
 
     public static PeerVersion of(DescribeNodeReplyOrBuilder node) {
@@ -27,16 +30,16 @@ public record PeerVersion(int protocol, String version) {
 
     /** For a node of which only the version is known. */
     public static boolean isTooOld(String version) {
-        return version.matches("0\\.[0-4]\\..*");
+        return version.matches("0\\.[0-5]\\..*");
     }
 
     public boolean isSupported() {
-        return protocol > 0 || isPrevious();
+        return protocol >= PREVIOUS_PROTOCOL;
     }
 
-    /** True for 0.5.0, the last release that can run a log below {@link LogCodec#OLDEST_RUNNING_LEVEL}. */
+    /** True for {@link #PREVIOUS}, the last release that can run a log below {@link LogCodec#OLDEST_RUNNING_LEVEL}. */
     public boolean isPrevious() {
-        return protocol == 0 && version.startsWith(PREVIOUS);
+        return protocol == PREVIOUS_PROTOCOL;
     }
 
     /** The message about a node that is not supported, such as "Voter 2". */

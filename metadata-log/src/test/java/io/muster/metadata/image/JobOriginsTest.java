@@ -43,7 +43,7 @@ class JobOriginsTest {
         assertThat(own.conflictsWith(JobOrigins.of("shipping", Map.of("run", "Invoices", "third", "Labels"))))
                 .isEmpty();
         assertThat(own.conflictsWith(JobOrigins.in(CodeTags.of("run"))))
-                .as("a chosen name, or a node of 0.5.0")
+                .as("a chosen name")
                 .isEmpty();
     }
 

@@ -20,7 +20,7 @@ public final class StoredListCheck {
         this.settings = settings;
     }
 
-    /** True if the application must not prepare a replica of the resource. A controller of 0.5.0 may assign one. */
+    /** True if the application must not prepare a replica of the resource. */
     public boolean refuses(@Nullable Resource resource) {
         return settings.lacksStoredList()
                 && resource != null

@@ -8,7 +8,6 @@ import io.muster.agent.core.port.ElectionEntry;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
-import io.muster.metadata.record.Feature;
 import io.muster.rpc.v1.EntryRef;
 import io.muster.rpc.v1.EntryRefusal;
 import io.muster.rpc.v1.Heartbeat;
@@ -59,7 +58,6 @@ public final class EntryReports {
 
     private List<Change> changes = List.of();
     private @Nullable Broker seen;
-    private int seenLevel;
     private boolean isOutdated;
 
     public EntryReports(AgentSettings settings, ElectionEntries entries) {
@@ -128,15 +126,11 @@ public final class EntryReports {
             return List.of();
         }
         Broker self = self(image);
-        if (!isOutdated && self == seen && image.formatLevel() == seenLevel) {
+        if (!isOutdated && self == seen) {
             return List.of();
-        }
-        if (!Feature.CANDIDACY.isIn(seenLevel) && Feature.CANDIDACY.isIn(image.formatLevel())) {
-            current.values().forEach(own -> own.entry.refused(""));
         }
         isOutdated = false;
         seen = self;
-        seenLevel = image.formatLevel();
         List<String> changed = new ArrayList<>();
         for (Current own : current.values()) {
             boolean isRecorded = isRecorded(own, recorded(self));
@@ -160,34 +154,21 @@ public final class EntryReports {
             }
         });
         for (Current own : current.values()) {
-            if (!own.isClosed && !isRecorded(own, self.entries()) && hasLevel(own.entry) && self.isUnfenced()) {
+            if (!own.isClosed && !isRecorded(own, self.entries()) && self.isUnfenced()) {
                 found.add(new Change(own.entry.ref(), true));
             }
         }
         return found;
     }
 
-    /** A controller of 0.5.0 would ignore the entry, so this refusal cannot be left to the controller. */
-    private boolean hasLevel(ElectionEntry entry) {
-        Feature.CANDIDACY
-                .problemAt(seenLevel, "that")
-                .ifPresent(why -> refuse(
-                        entry, "Broker " + me + " cannot enter the election " + entry.name() + ": " + why + "."));
-        return Feature.CANDIDACY.isIn(seenLevel);
-    }
-
     public void refused(EntryRefusal refusal) {
         Current own = current.get(refusal.getEntry().getName());
         if (own != null && own.entry.ref().equals(refusal.getEntry()) && own.entry.recordedOffset() < 0) {
-            refuse(own.entry, refusal.getMessage());
+            if (own.entry.refusal().isEmpty()) {
+                LOG.error("{} The entry is retried until it is closed.", refusal.getMessage());
+            }
+            own.entry.refused(refusal.getMessage());
         }
-    }
-
-    private static void refuse(ElectionEntry entry, String message) {
-        if (entry.refusal().isEmpty()) {
-            LOG.error("{} The entry is retried until it is closed.", message);
-        }
-        entry.refused(message);
     }
 
     /** Forgets the closed entries that get no further call, and lets their successors begin. Returns true if there were any. */

@@ -9,7 +9,6 @@ import io.muster.agent.core.replica.LocalReplica;
 import io.muster.agent.core.rollout.FailingJobs;
 import io.muster.agent.core.rollout.FailureRecords;
 import io.muster.agent.core.rollout.RolloutGate;
-import io.muster.agent.core.session.CapabilityFlags;
 import io.muster.rpc.v1.BrokerVitals;
 import io.muster.rpc.v1.ControllerFailures;
 import io.muster.rpc.v1.RolloutEvidence;
@@ -117,7 +116,7 @@ public final class VitalsReport {
     }
 
     public void fill(StatusUpdate.Builder update, long nowNs) {
-        BrokerVitals vitals = jobs.addTo(CapabilityFlags.addTo(space.toBuilder()))
+        BrokerVitals vitals = jobs.addTo(space.toBuilder())
                 .setRecentLapses(countSince(lapsesNs, nowNs - LAPSE_WINDOW_NS))
                 .setLongestRenewalGapMs(longestGapMs(nowNs))
                 .setRecentOverlaps(countSince(overlapsNs, nowNs - OVERLAP_WINDOW_NS))

@@ -44,7 +44,7 @@ public final class ControllerLink {
     /** After a voter has said that there is no controller yet. The first one announces itself, which ends this pause. */
     private static final long FIRST_ELECTION_PAUSE_NS = Nanos.ofMillis(2_000);
 
-    private static final String UPGRADE_STEPS = " To upgrade from 0.5.0, " + PeerVersion.FINALIZE
+    private static final String UPGRADE_STEPS = " To upgrade from " + PeerVersion.PREVIOUS + ", " + PeerVersion.FINALIZE
             + ". From an earlier release, " + PeerVersion.FULL_STOP + ".";
 
     private final AgentSettings settings;
@@ -317,7 +317,7 @@ public final class ControllerLink {
             }
             case UNSUPPORTED_VERSION -> {
                 // This node waits for an older controller, because a finalize needs its voter's answer.
-                boolean isOlder = refusal.getProtocol() == 0;
+                boolean isOlder = refusal.getProtocol() < PeerVersion.PROTOCOL;
                 noteMismatch(isOlder ? message + UPGRADE_STEPS : message, nowNs);
                 yield mismatchIf(firstJoin && !isOlder);
             }
@@ -326,11 +326,7 @@ public final class ControllerLink {
                 yield Optional.empty();
             }
             case DUPLICATE_NODE -> refusedForNow(ErrorCode.ALREADY_EXISTS, message, nowNs);
-            case BAD_REQUEST ->
-                refusedForNow(
-                        ErrorCode.FAILED_PRECONDITION,
-                        Registrations.explainRefusal(settings, session.endpoints(), message),
-                        nowNs);
+            case BAD_REQUEST -> refusedForNow(ErrorCode.FAILED_PRECONDITION, message, nowNs);
             case OVERLOADED, REFUSAL_CODE_UNSPECIFIED, UNRECOGNIZED -> {
                 if (firstJoin) {
                     postponedBy = session.endpoint();

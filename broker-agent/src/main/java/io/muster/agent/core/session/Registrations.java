@@ -27,15 +27,6 @@ public final class Registrations {
         }
     }
 
-    /** Adds the upgrade step to a controller's refusal, if a controller of 0.5.0 would refuse this registration for its size. */
-    static String explainRefusal(AgentSettings settings, Map<String, String> endpoints, String refusal) {
-        return of(settings, endpoints).getSerializedSize() <= BrokerLimits.REGISTRATION_BYTES_MAX
-                ? refusal
-                : "This member has more singleton jobs and resources than a controller of 0.5.0 accepts. If a voter still runs that"
-                        + " release, stop all nodes for the upgrade, and start them with the new one. The controller said: "
-                        + refusal;
-    }
-
     static Registration of(AgentSettings settings, Map<String, String> endpoints) {
         Registration.Builder registration = Registration.newBuilder();
         settings.data().stamp().value().ifPresent(registration::setDataStamp);

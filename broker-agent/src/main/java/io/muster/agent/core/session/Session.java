@@ -136,7 +136,7 @@ final class Session {
         phase = SessionPhase.REGISTERING;
         connectTimeout.onResponse(nowNs - openedNs);
         deadlineNs = nowNs + responseTimeoutNs();
-        Register.Builder register = CapabilityFlags.register()
+        Register.Builder register = Register.newBuilder()
                 .addAllUnreachable(unreachable)
                 .setClusterId(settings.clusterId())
                 .setClusterName(settings.clusterName())

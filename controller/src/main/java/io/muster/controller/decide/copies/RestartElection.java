@@ -112,9 +112,8 @@ public final class RestartElection {
             return Winners.NONE; // a complete list shows that the files are missing, and not just unlisted
         }
         if (!all.stream().allMatch(copy -> copy.end().hasPosition())) {
-            // It was never written, or brokers of 0.5.0 have partial lists. In the second case only the last complete
-            // replicas have
-            // every write.
+            // It was never written, or a broker's list omits its copy. In the second case only the last complete
+            // replicas have every write.
             return last.intact().isEmpty() ? new Winners(last.unflushed(), false) : new Winners(last.intact(), true);
         }
         boolean mayStart = state.isWritten()

@@ -68,7 +68,6 @@ public record CreateResource(CreateResourceRequest request) implements AdminComm
                         resource.ownership())
                 .ifPresent(refusal::throwInvalid);
 
-        ResourceChecks.levelProblem(image, request.getProofOfDeath()).ifPresent(refusal::throwConflict);
         AffinityChecks.problem(image, resource).ifPresent(refusal::throwConflict);
         ForgottenData.check(image, context, resource, 0, refusal);
         long replicas = (long) resource.planned() * resource.replicationFactor();

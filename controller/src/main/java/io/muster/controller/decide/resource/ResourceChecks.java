@@ -4,11 +4,9 @@ import io.muster.controller.decide.KnownResources;
 import io.muster.controller.decide.Refusal;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
-import io.muster.log.v1.ProofOfDeath;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.resource.Resource;
-import io.muster.metadata.record.Feature;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
@@ -51,13 +49,6 @@ public final class ResourceChecks {
             return Optional.of("weight " + weight + " is outside 1 to " + MAX_WEIGHT + "; the default is 100");
         }
         return Optional.empty();
-    }
-
-    /** Why the log cannot store this choice yet; empty if it can. */
-    static Optional<String> levelProblem(MetadataImage image, ProofOfDeath proof) {
-        return proof == ProofOfDeath.PROOF_OF_DEATH_ALWAYS
-                ? Feature.TRUSTED_PROOF_OF_DEATH.problemAt(image.formatLevel(), "proof of death 'always'")
-                : Optional.empty();
     }
 
     static void checkTags(String name, Map<String, String> tags) {

@@ -206,7 +206,6 @@ public record SetPolicy(AlterResourceRequest request) implements AdminCommand<Cr
         }
         ResourceChecks.checkTags(old.name(), altered.requiredTags());
         ResourceChecks.checkProperties(old.name(), altered.policy().properties());
-        ResourceChecks.levelProblem(image, altered.policy().proofOfDeath()).ifPresent(refusal()::throwConflict);
         AffinityChecks.problem(image, altered).ifPresent(refusal()::throwConflict);
         if (!StoredLists.isRequiredBy(old)) {
             checkLists(altered, image);

@@ -62,9 +62,6 @@ record RunJob(RunJobRequest request, String obstacle) implements AdminCommand<Ch
 
     private static void check(PartitionState state, ObservedJobs jobs) {
         Activity activity = jobs.activity(state);
-        if (activity == Activity.UNKNOWN) {
-            throw refusal(state, "its owner runs 0.5.0. Upgrade that broker first");
-        }
         if (activity == Activity.PAUSED) {
             throw refusal(
                     state,

@@ -4,6 +4,7 @@ import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.metadata.record.DownConverter;
 import io.muster.metadata.record.LogCodec;
+import io.muster.metadata.record.PeerVersion;
 import io.muster.rpc.v1.WatchRequest;
 
 /**
@@ -24,7 +25,7 @@ record WatchFormat(DownConverter converter, boolean isBackup) {
             throw new MusterException(
                     ErrorCode.INVALID_ARGUMENT,
                     "max_format_level is " + level + "; it must be " + LogCodec.OLDEST_RUNNING_LEVEL
-                            + " or more. Upgrade this client to 0.5.0 or later.");
+                            + " or more. Upgrade this client to " + PeerVersion.PREVIOUS + " or later.");
         }
         return new WatchFormat(DownConverter.to(level).withoutCheckpoints(), false);
     }

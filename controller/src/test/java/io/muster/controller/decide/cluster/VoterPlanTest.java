@@ -104,11 +104,11 @@ class VoterPlanTest {
         refused("no controller role", add(4), initial(3), 0, node(4, ""));
         refused("has not found this quorum", add(4), initial(3), 0, node(4, "4"));
         refused(
-                "Node 4 runs a release before 0.5.0 (0.4.0)",
+                "Node 4 runs a release before 0.6.0 (0.5.0)",
                 add(4),
                 initial(3),
                 0,
-                node(4, "4-aa").toBuilder().clearProtocol().setVersion("0.4.0").build());
+                node(4, "4-aa").toBuilder().clearProtocol().setVersion("0.5.0").build());
     }
 
     @Test

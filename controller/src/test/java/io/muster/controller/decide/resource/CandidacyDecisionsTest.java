@@ -9,7 +9,6 @@ import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.Evidence;
 import io.muster.controller.decide.Voters;
-import io.muster.controller.decide.cluster.Bootstrap;
 import io.muster.controller.decide.handover.ReassignPartition;
 import io.muster.controller.decide.membership.UnfenceBroker;
 import io.muster.controller.decide.operation.SetCordon;
@@ -22,18 +21,13 @@ import io.muster.controller.placement.election.DormantSlots;
 import io.muster.controller.placement.rules.RecentFailures;
 import io.muster.controller.placement.rules.ReplicaId;
 import io.muster.controller.placement.rules.Rollout;
-import io.muster.log.v1.Batch;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.Record;
-import io.muster.metadata.image.ImageLoader;
-import io.muster.metadata.image.ImageWriter;
-import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.BrokerLimits;
 import io.muster.metadata.image.broker.HandledResources;
 import io.muster.metadata.image.resource.Resource;
-import io.muster.metadata.record.DownConverter;
 import io.muster.rpc.v1.DeleteResourceRequest;
 import io.muster.rpc.v1.EntryRef;
 import io.muster.rpc.v1.LeadReport;
@@ -340,17 +334,6 @@ class CandidacyDecisionsTest {
     }
 
     @Test
-    void levelEightRefusesEveryEntry() {
-        decider = new Decider();
-        decider.run(new Bootstrap("cluster-a", 0, 8, null));
-        join(1, "v1");
-        long offset = decider.image().nextOffset();
-
-        assertThat(enter(1, NAME, 1)).contains("needs format level 9", "muster features finalize");
-        assertThat(decider.image().nextOffset()).isEqualTo(offset);
-    }
-
-    @Test
     void aDeletionEndsTheEntriesOfAFencedBroker() {
         enter(1);
         enter(1, "other", 2);
@@ -383,29 +366,6 @@ class CandidacyDecisionsTest {
 
         assertThat(decider.reloaded().brokerStream().map(broker -> broker.entries()))
                 .containsExactly(Map.of(NAME, 7L), Map.of(NAME, 3L), Map.of());
-    }
-
-    @Test
-    void aReaderOfLevelEightGetsTheOwnerAndNoEntries() {
-        enter(1, 2);
-        leave(1, NAME, 1);
-        decider.settle();
-        DownConverter converter = DownConverter.to(8);
-
-        MetadataImage replayed = MetadataImage.EMPTY;
-        for (Batch batch : decider.since(0)) {
-            Batch converted = converter.convert(batch);
-            assertThat(converted.getRecordsList()).noneMatch(Record::hasCandidacy);
-            replayed = replayed.apply(converted).after();
-        }
-        ImageLoader loader = new ImageLoader(converter.convert(ImageWriter.header(decider.image())));
-        ImageWriter.write(decider.image(), chunk -> converter.convert(chunk).ifPresent(loader::add));
-
-        assertThat(List.of(replayed, loader.finish())).allSatisfy(image -> {
-            assertThat(image.nextOffset()).isEqualTo(decider.image().nextOffset());
-            assertThat(image.partitionAt(election().slot()).leader()).isEqualTo(2);
-            assertThat(image.brokerStream()).allMatch(broker -> broker.entries().isEmpty());
-        });
     }
 
     @ParameterizedTest

@@ -32,7 +32,7 @@ class WatchFormatTest {
     void concurrentWatchersGetSnapshotsOfTheirOwnLevels() throws IOException {
         try (LocalVoter voter = start(NO_BATCH)) {
             List<Iterator<WatchReply>> watches = Stream.of(
-                            named("0.5.0").setMaxFormatLevel(LogCodec.OLDEST_RUNNING_LEVEL),
+                            named("the previous release").setMaxFormatLevel(LogCodec.OLDEST_RUNNING_LEVEL),
                             named("a later release").setMaxFormatLevel(LogCodec.NEWEST_LEVEL + 1))
                     .map(request -> watch(voter, request))
                     .toList();

@@ -120,7 +120,7 @@ final class ObservedFindings {
                 neverServed(cluster),
                 closedGates(cluster),
                 giveUps(cluster),
-                failingJobs(cluster).or(() -> failingJobsInVitals(cluster)),
+                failingJobs(cluster),
                 refused(cluster.getRefusedBrokersList()));
     }
 
@@ -246,25 +246,6 @@ final class ObservedFindings {
                         + first.getState().getError(),
                 "muster jobs list --failing",
                 Findings.JOBS_FAIL));
-    }
-
-    /** All that is known if the controller or the job's owner runs 0.5.0. */
-    private static Optional<Finding> failingJobsInVitals(ClusterStatus cluster) {
-        ToIntFunction<BrokerInfo> count =
-                broker -> broker.getObserved().getVitals().getFailingJobs();
-        List<BrokerInfo> brokers = cluster.getBrokersList().stream()
-                .filter(broker -> broker.getObserved().getUp() && count.applyAsInt(broker) > 0)
-                .toList();
-        int total = brokers.stream().mapToInt(count).sum();
-        return brokers.stream()
-                .findFirst()
-                .map(first -> finding(
-                        WARNING,
-                        (total == 1 ? "A periodic job has" : total + " periodic jobs have")
-                                + " failed at least three times in a row. Broker " + first.getId() + " runs "
-                                + first.getObserved().getVitals().getJobFailure(),
-                        "muster brokers describe " + first.getId(),
-                        Findings.JOBS_FAIL));
     }
 
     private static Optional<Finding> giveUps(ClusterStatus cluster) {

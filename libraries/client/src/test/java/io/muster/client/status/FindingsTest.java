@@ -48,8 +48,8 @@ class FindingsTest {
 
     @Test
     void aNodeOfAnEarlierReleaseIsNamedWithTheUpgradeStep() {
-        report.addNodesBuilder().setId(1).setVersion("0.5.0");
-        report.addNodesBuilder().setId(2).setVersion("0.4.0");
+        report.addNodesBuilder().setId(1).setVersion("0.6.0");
+        report.addNodesBuilder().setId(2).setVersion("0.5.0");
         report.addNodesBuilder().setId(3).setVersion("0.10.0");
 
         assertThat(Findings.judge(report, failure, NOW_MS).getFindingsList())

@@ -59,9 +59,9 @@ public record PeerLog(
 
     /** What a voter says about itself. */
     public enum Flag {
-        /** It runs a release before 0.5.0, so the rest of its answer cannot be trusted. */
+        /** It runs a release before the previous one, so the rest of its answer cannot be trusted. */
         UNSUPPORTED_RELEASE,
-        /** It runs 0.5.0, which may keep the log at a format level that this version does not run at. */
+        /** It runs the previous release, which may keep the log at a format level that this version does not run at. */
         PREVIOUS_RELEASE,
         /** It has recorded every voter that announced itself. Only then does a missing record prove anything. */
         NOTES_VOTERS,

@@ -74,7 +74,7 @@ public final class StartDecision {
     /**
      * The {@link #verdict()}, unless this voter must wait for an upgrade. As the controller, it would raise the format level under the others.
      *
-     * @param isLevelSupported whether the log has a format level that this version runs at; asked only beside a voter of 0.5.0
+     * @param isLevelSupported whether the log has a format level that this version runs at; asked only beside a voter of the previous release
      */
     public Verdict verdict(BooleanSupplier isLevelSupported) {
         Optional<String> unsupported = unsupportedVoter();
@@ -93,7 +93,7 @@ public final class StartDecision {
                 .orElse(verdict);
     }
 
-    /** The message about an answering voter of a release before 0.5.0, if there is one. */
+    /** The message about an answering voter of an unsupported release, if there is one. */
     public Optional<String> unsupportedVoter() {
         return peers.ofThisOrNewerQuorum()
                 .filter(peer -> peer.is(Flag.UNSUPPORTED_RELEASE))

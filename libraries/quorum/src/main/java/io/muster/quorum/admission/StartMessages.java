@@ -131,7 +131,7 @@ record StartMessages(StartingVoter self, Peers peers) {
     }
 
     String unfinalized(PeerLog peer) {
-        return "Voter " + self.nodeId() + " runs beside 0.5.0, which voter " + peer.nodeId()
+        return "Voter " + self.nodeId() + " runs beside " + PeerVersion.PREVIOUS + ", which voter " + peer.nodeId()
                 + " has, only at format level "
                 + LogCodec.OLDEST_RUNNING_LEVEL
                 + ", and no controller has reported that level. To upgrade node by node, "

@@ -266,7 +266,7 @@ public final class VoterAdmission {
         return isLevelSupported;
     }
 
-    /** The message about a running voter of a release before 0.5.0, if there is one. Blocks for a second or two at most. */
+    /** The message about a running voter of an unsupported release, if there is one. Blocks for a second or two at most. */
     public Optional<String> unsupportedVoter() {
         return new StartDecision(self(), List.of(), quickSurvey()).unsupportedVoter();
     }

@@ -189,13 +189,13 @@ class StartDecisionTest {
     }
 
     @Test
-    void aVoterWaitsWhileAReleaseBefore050Answers() {
+    void aVoterWaitsWhileAReleaseBefore060Answers() {
         PeerLog old = TestPeers.withState(knowsNothing(3), THREE, Flag.UNSUPPORTED_RELEASE);
         StartingVoter self = returning(claim("d1", 8, FAR), false);
         Verdict besideOld = new StartDecision(self, List.of(knowsNothing(2)), new Survey(List.of(old), List.of()))
                 .verdict(() -> true);
 
-        assertWaits(besideOld, "Voter 3 runs a release before 0.5.0", "stop all nodes, copy their directories");
+        assertWaits(besideOld, "Voter 3 runs a release before 0.6.0", "stop all nodes, copy their directories");
         assertThat(new StartDecision(self, List.of(knowsNothing(2)), Survey.NONE).verdict(() -> false))
                 .as("a silent voter is not awaited")
                 .isEqualTo(new Verdict.Resume());
@@ -204,7 +204,7 @@ class StartDecisionTest {
     }
 
     @Test
-    void beside050AVoterWaitsForFormatLevel8() {
+    void beside060AVoterWaitsForFormatLevel9() {
         PeerLog previous = TestPeers.withState(knowsNothing(2), THREE, Flag.PREVIOUS_RELEASE);
         var decision = new StartDecision(returning(claim("d1", 8, FAR), false), List.of(previous), Survey.NONE);
 
@@ -213,7 +213,7 @@ class StartDecisionTest {
     }
 
     @Test
-    void aClusterIsFoundedBeside050() {
+    void aClusterIsFoundedBeside060() {
         PeerLog previous = TestPeers.withState(fresh(2, THREE), THREE, Flag.PREVIOUS_RELEASE, Flag.NOTES_VOTERS);
 
         assertThat(new StartDecision(blank(THREE), List.of(previous, fresh(3, THREE)), Survey.NONE)

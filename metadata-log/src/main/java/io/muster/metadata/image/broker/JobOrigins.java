@@ -23,7 +23,7 @@ public record JobOrigins(String application, Map<String, String> digests) {
 
     private static final Pattern VALUE = Pattern.compile("([a-z0-9.]*):((?:[0-9a-f]{2})*+)");
 
-    /** Of a process without derived names, or of 0.5.0. */
+    /** Of a process without derived names. */
     public static final JobOrigins NONE = new JobOrigins("", Map.of());
 
     public JobOrigins {

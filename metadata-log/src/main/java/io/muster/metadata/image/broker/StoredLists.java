@@ -9,7 +9,7 @@ import java.util.Map;
 /**
  * Which resources need a broker that lists its stored partitions, and which brokers do not list them. Without that list, a start with a wrong
  * path looks like an empty partition. A broker that lacks it registers with a reserved tag, which the log holds at every format level. Any
- * other broker has the list, needs none, or runs 0.5.0. Stateless.
+ * other broker has the list, needs none, or last registered under a release before 0.6.0. Stateless.
  */
 public final class StoredLists {
     private static final String MISSING_TAG = "muster.lists.partitions";

@@ -15,7 +15,6 @@ import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.broker.CodeTags;
 import io.muster.metadata.image.resource.Resource;
-import io.muster.metadata.record.Feature;
 import io.muster.testkit.invariant.FailureClass;
 import io.muster.testkit.sim.nemesis.DeployGates;
 import io.muster.testkit.sim.node.SimBroker;
@@ -144,7 +143,7 @@ final class ElectionOracle {
         List<ElectionEntry> entries = processes()
                 .flatMap(each -> each.candidate().entry(name).stream())
                 .toList();
-        if (!Feature.CANDIDACY.isIn(image.formatLevel()) || (resource != null && !CodeTags.isSingleton(resource))) {
+        if (resource != null && !CodeTags.isSingleton(resource)) {
             return unless(entries.stream().noneMatch(entry -> entry.refusal().isEmpty()), "a refusal is not reported");
         }
         if (resource != null && resource.isPaused()) {

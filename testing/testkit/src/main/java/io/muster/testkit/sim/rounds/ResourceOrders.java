@@ -13,7 +13,6 @@ import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.CodeTags;
 import io.muster.metadata.image.resource.Resource;
-import io.muster.metadata.record.Feature;
 import io.muster.rpc.v1.AlterResourceRequest;
 import io.muster.rpc.v1.ChangeOptions;
 import io.muster.rpc.v1.ChangeReply;
@@ -111,10 +110,7 @@ public final class ResourceOrders {
                     .getFailuresBuilder()
                     .setServeWithoutQuorum(true);
         }
-        if (has(SimFeature.TRUSTED_PROOF_OF_DEATH)
-                && Feature.TRUSTED_PROOF_OF_DEATH.isIn(
-                        cluster.invariants().image().formatLevel())
-                && random.nextInt(4) > 0) {
+        if (has(SimFeature.TRUSTED_PROOF_OF_DEATH) && random.nextInt(4) > 0) {
             resource.setProofOfDeath(ProofOfDeath.PROOF_OF_DEATH_ALWAYS);
         }
     }

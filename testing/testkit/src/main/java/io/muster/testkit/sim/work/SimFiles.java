@@ -34,7 +34,7 @@ public final class SimFiles {
                 .toList();
     }
 
-    /** The list of stored partitions. Only a broker of 0.5.0 may pass a partial one. */
+    /** The list of stored partitions. A partial one is not declared as complete. */
     List<Partition> declare(int broker) {
         for (Partition partition : visible(broker)) {
             features.useIf(isOmitted(partition), SimFeature.PARTIAL_LISTS);
