@@ -6,11 +6,9 @@ import io.muster.quorum.wire.QuorumMembers;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
@@ -23,12 +21,7 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.ServerImplUtils;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
-import org.apache.ratis.thirdparty.io.grpc.ServerCall;
-import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
-import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
-import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.jspecify.annotations.Nullable;
 
@@ -38,24 +31,22 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  * <li>A voter answers vote requests whatever its own configuration says. Only the candidate's configuration decides which votes count.
- * <li>A voter campaigns until its removal is committed, because it may have the longest log. Ratis would shut it down instead, so its
- * elections are paused unless the voter is among the new ones, and {@link #campaign} starts them.
+ * <li>A voter campaigns until its removal is committed, because it may have the longest log. Ratis would shut it down instead. Its
+ * own elections are always paused, and {@link #campaign} starts them.
  * <li>A leader that is elected in a joint configuration commits that first. Ratis would write the final one at once, and disjoint
  * majorities of the old and the new voters could then both commit.
  * <li>The newest configuration in the log is in effect ({@link LogConfigurations}).
  * </ul>
  */
-public final class MembershipRules implements ServerInterceptor {
-
+public final class MembershipRules {
     private final QuorumMembers members;
 
-    /** Held while a leader's message changes the log, because Ratis's configuration is unreliable meanwhile. */
-    private final ReentrantLock changing = new ReentrantLock();
+    private final StepLock steps = new StepLock();
 
     private volatile @Nullable RatisInternals internals;
     private volatile @Nullable SnapshotOverlap overlap;
 
-    /** The message that Ratis is handling, if it affects configurations. Guarded by {@link #changing}. */
+    /** The message that Ratis is handling, if it affects configurations. Guarded by {@link #steps}. */
     private @Nullable Object arriving;
 
     /** The configurations that Ratis may forget while it handles that message. Guarded by this object's monitor. */
@@ -70,19 +61,17 @@ public final class MembershipRules implements ServerInterceptor {
         internals = new RatisInternals(division);
         overlap = new SnapshotOverlap(ratis(), own);
         ratis().storeTermIn(own.term());
-        ratis().pauseElections(true);
+        ratis().pauseElections();
+    }
+
+    StepLock steps() {
+        return steps;
     }
 
     /** Must be called when the division has started. */
     public void start() {
-        changing.lock();
-        try {
-            synchronized (division()) {
-                ratis().finishStart();
-                updatePause();
-            }
-        } finally {
-            changing.unlock();
+        synchronized (division()) {
+            ratis().finishStart();
         }
     }
 
@@ -91,13 +80,6 @@ public final class MembershipRules implements ServerInterceptor {
         RaftConfiguration now = division().getRaftConf();
         if (!now.getPreviousPeers().isEmpty()) {
             ratis().beginTermWith(now);
-        }
-    }
-
-    /** This voter no longer leads. It may have written its own removal. */
-    public void deposed() {
-        if (!isCurrent(members.self())) {
-            ratis().pauseElections(true);
         }
     }
 
@@ -126,10 +108,7 @@ public final class MembershipRules implements ServerInterceptor {
      * @param isDue whether a follower should become a candidate; checked under Ratis's lock
      */
     public boolean campaign(boolean skipsPreVote, BooleanSupplier isDue) {
-        if (!changing.tryLock()) {
-            return false;
-        }
-        try {
+        return steps.tryRun(() -> {
             synchronized (division()) {
                 if (division().getInfo().isAlive() && division().getInfo().isFollower() && isDue.getAsBoolean()) {
                     ratis().becomeIdleCandidate();
@@ -141,8 +120,17 @@ public final class MembershipRules implements ServerInterceptor {
                 startElection(division().getRaftConf(), skipsPreVote);
                 return !ratis().isIdleCandidate();
             }
-        } finally {
-            changing.unlock();
+        });
+    }
+
+    /** Lets Ratis handle a leader's request to take over, and starts the election if Ratis accepts it. The caller holds the step lock. */
+    void succeed(Runnable handler) {
+        synchronized (division()) {
+            boolean wasFollower = division().getInfo().isFollower();
+            handler.run();
+            if (wasFollower) {
+                campaign(true, () -> false);
+            }
         }
     }
 
@@ -173,10 +161,6 @@ public final class MembershipRules implements ServerInterceptor {
         return now.getPreviousPeers().isEmpty()
                 && ratis().configurationsAfter(members.settled().sinceIndex() - 1).stream()
                         .anyMatch(known -> known.getPeer(members.self()) != null);
-    }
-
-    private void updatePause() {
-        ratis().pauseElections(!isCurrent(members.self()));
     }
 
     private boolean isCurrent(RaftPeerId voter) {
@@ -217,7 +201,8 @@ public final class MembershipRules implements ServerInterceptor {
     }
 
     /** The reply, or null if the decision is left to Ratis. */
-    private @Nullable RequestVoteReplyProto answer(RequestVoteRequestProto vote) {
+    @Nullable
+    RequestVoteReplyProto answer(RequestVoteRequestProto vote) {
         RaftRpcRequestProto header = vote.getServerRequest();
         RaftPeerId candidate = RaftPeerId.valueOf(header.getRequestorId());
         // Ratis's handler has the same hook, so that a test's network faults apply to all votes.
@@ -249,10 +234,9 @@ public final class MembershipRules implements ServerInterceptor {
         return ratis().vote(candidate, term);
     }
 
-    /** Lets Ratis handle entries or a snapshot, and starts no election until its configuration matches the log again. */
-    private void receive(Object message, Consumer<Object> handler) {
+    /** Lets Ratis handle entries or a snapshot, and makes its configuration match the log again. The caller holds the step lock. */
+    void receive(Object message, Consumer<Object> handler) {
         var configurations = new LogConfigurations(ratis(), members);
-        changing.lock();
         try {
             if (message instanceof InstallSnapshotRequestProto chunk && isOfThisGroup(chunk.getServerRequest())) {
                 requireNonNull(overlap)
@@ -264,20 +248,17 @@ public final class MembershipRules implements ServerInterceptor {
                 handler.accept(checked);
                 return;
             }
-            ratis().pauseElections(true);
             arriving = checked;
             retain(Stream.concat(configurationsAfter(-1).stream(), LogConfigurations.in(checked))
                     .toList());
             handler.accept(LogConfigurations.withoutConfiguration(checked));
             synchronized (division()) {
                 configurations.restoreFrom(from.getAsLong());
-                updatePause();
             }
             retain(List.of());
         } finally {
             arriving = null;
             requireNonNull(overlap).afterMessage();
-            changing.unlock();
         }
     }
 
@@ -299,7 +280,7 @@ public final class MembershipRules implements ServerInterceptor {
 
     /** The configuration of the snapshot chunk that the calling thread is handling, if any. */
     public Optional<LogEntryProto> snapshotConfiguration() {
-        return changing.isHeldByCurrentThread() && arriving instanceof InstallSnapshotRequestProto chunk
+        return steps.isHeld() && arriving instanceof InstallSnapshotRequestProto chunk
                 ? Optional.of(chunk.getLastRaftConfigurationLogEntryProto())
                 : Optional.empty();
     }
@@ -310,44 +291,12 @@ public final class MembershipRules implements ServerInterceptor {
         snapshotConfiguration().ifPresent(new LogConfigurations(ratis(), members)::adopt);
     }
 
-    @Override
-    @SuppressWarnings("unchecked") // each request and reply has the type of its call
-    public <Q, A> ServerCall.Listener<Q> interceptCall(
-            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        return new ForwardingServerCallListener.SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
-            private @Nullable RequestVoteRequestProto vote;
-
-            @Override
-            public void onMessage(Q message) {
-                if (message instanceof InstallSnapshotRequestProto
-                        || (message instanceof AppendEntriesRequestProto append && append.getEntriesCount() > 0)) {
-                    receive(message, checked -> super.onMessage((Q) checked));
-                } else {
-                    vote = decides(message) ? (RequestVoteRequestProto) message : null;
-                    super.onMessage(message);
-                }
-            }
-
-            /** Ratis would decide on a vote request here. */
-            @Override
-            public void onHalfClose() {
-                RequestVoteReplyProto reply = vote == null ? null : answer(vote);
-                if (reply == null) {
-                    super.onHalfClose();
-                } else {
-                    call.sendHeaders(new Metadata());
-                    call.sendMessage((A) reply);
-                    call.close(Status.OK, new Metadata());
-                }
-            }
-        };
-    }
-
     private RatisInternals ratis() {
         return requireNonNull(internals);
     }
 
-    private RaftServer.Division division() {
+    /** Available after {@link #attach}. */
+    public RaftServer.Division division() {
         return ratis().division();
     }
 }

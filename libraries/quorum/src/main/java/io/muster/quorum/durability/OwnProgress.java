@@ -134,8 +134,7 @@ public final class OwnProgress implements AutoCloseable {
     AppendEntriesReplyProto acknowledgeCommitted(AppendEntriesReplyProto reply, long previousIndex) {
         RaftServer.Division running = division;
         long index = Math.min(previousIndex, Math.min(reply.getFollowerCommit(), durableIndex()));
-        // Ratis commits index 0 without comparing logs. After a change of term, the entries may be those of another
-        // leader.
+        // 0 also stands for no previous entry. After a change of term, the entries may be those of another leader.
         boolean matchesLeader =
                 index > 0 && running != null && running.getInfo().getCurrentTerm() == reply.getTerm();
         return matchesLeader

@@ -258,9 +258,7 @@ public final class QuorumGuard implements ServerInterceptor {
                 if (message instanceof AppendEntriesRequestProto append) {
                     replies.isStaging = append.getInitializing();
                     replies.previousIndex = append.getPreviousLog().getIndex();
-                    if (own.beforeAppend(append)) {
-                        unlessClosing(() -> super.onMessage(message));
-                    }
+                    unlessClosing(() -> super.onMessage(message));
                 } else {
                     super.onMessage(message);
                 }

@@ -49,8 +49,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The private parts of a Ratis 3.3 division that elections and membership rules need. All are looked up in the constructor, so that another
- * version of Ratis fails at startup and not during a voter change. Callers hold the division's monitor, as Ratis does, except to pause
- * elections, to commit, to read configurations and to stop the timer.
+ * version of Ratis fails at startup and not during a voter change. Callers hold the division's monitor, as Ratis does, except to
+ * commit, to read configurations and to stop the timer.
  */
 final class RatisInternals {
     private final Class<?> serverType = type("RaftServerImpl");
@@ -74,7 +74,9 @@ final class RatisInternals {
     private final Method updateCommitIndex =
             method(stateType, "updateCommitIndex", long.class, long.class, boolean.class);
     private final Method newCandidate = method(candidateType, "get", serverType);
-    private final Method initElection = method(candidateType, "initElection", type("LeaderElection$Phase"));
+    private final Class<?> phaseType = type("LeaderElection$Phase");
+    private final Object electionPhase = requireNonNull(read(field(phaseType, "ELECTION"), phaseType));
+    private final Method initElection = method(candidateType, "initElection", phaseType);
     private final Method requestVote = method(candidateType, "requestVote", RequestVoteRequestProto.class);
     private final Method newElection = method(electionType, "newInstance", candidateType, boolean.class);
     private final Method startElection = method(electionType, "start");
@@ -171,9 +173,9 @@ final class RatisInternals {
         }
     }
 
-    /** While elections are paused, a follower whose timer expires becomes an idle candidate. */
-    void pauseElections(boolean pause) {
-        isPaused.set(pause);
+    /** From now on, a follower that Ratis makes a candidate stays idle until {@link #campaign}. */
+    void pauseElections() {
+        isPaused.set(true);
     }
 
     /** Ends the timer thread that Ratis starts whenever a voter becomes a follower. Its record of contacts stays in use. */
@@ -194,12 +196,7 @@ final class RatisInternals {
     }
 
     void becomeIdleCandidate() {
-        boolean wasPaused = isPaused.getAndSet(true);
-        try {
-            call(changeToCandidate, division, false);
-        } finally {
-            isPaused.set(wasPaused);
-        }
+        call(changeToCandidate, division, false);
     }
 
     boolean isIdleCandidate() {
@@ -214,13 +211,21 @@ final class RatisInternals {
      * Starts Ratis's election on an idle candidate.
      *
      * @param voters whose votes count; its current voters must include this one
-     * @param skipsPreVote applies only to the first round, so an isolated voter does not keep raising its term
+     * @param skipsPreVote raises the term at once, so that a heartbeat of the present leader cannot end the election. It applies only to the
+     *     first round, so an isolated voter does not keep raising its term
      * @param provesRemoval whether the failure of a vote request is a reason to shut the division down
      */
     void campaign(RaftConfiguration voters, boolean skipsPreVote, Predicate<Throwable> provesRemoval) {
         Object candidate = requireNonNull(call(newCandidate, null, division));
         AtomicReference<@Nullable Object> own = new AtomicReference<>();
-        var skips = new AtomicBoolean(skipsPreVote);
+        AtomicReference<@Nullable Object> firstRound = new AtomicReference<>();
+        if (skipsPreVote) {
+            try {
+                firstRound.set(call(initElection, candidate, electionPhase));
+            } catch (IllegalStateException termNotStored) {
+                return; // it is a follower again, and DurableTerm has logged why
+            }
+        }
         Object adapted = proxy(candidateType, (unused, method, args) -> {
             try {
                 if (!List.of(initElection, changeToLeader, rejected).contains(method)) {
@@ -232,12 +237,13 @@ final class RatisInternals {
                     if (!requireNonNull(own.get()).equals(election.get())) {
                         throw new CancellationException("the election has ended");
                     }
-                    Object result = forward(method, candidate, args);
-                    if (method.equals(initElection)) {
-                        boolean asksNobody = args[0].toString().equals("PRE_VOTE") && skips.getAndSet(false);
-                        electionVoters.set(result, asksNobody ? onlySelf() : voters);
+                    if (!method.equals(initElection)) {
+                        return forward(method, candidate, args);
                     }
-                    return result;
+                    Object begun = args[0].equals(electionPhase) ? firstRound.getAndSet(null) : null;
+                    Object round = begun != null ? begun : requireNonNull(forward(method, candidate, args));
+                    write(electionVoters, round, firstRound.get() != null ? onlySelf() : voters);
+                    return round;
                 }
             } catch (RuntimeException e) {
                 if (method.equals(requestVote) && provesRemoval.test(e)) {
@@ -271,8 +277,8 @@ final class RatisInternals {
         RaftLog log = division.getRaftLog();
         write(leaderLog, elected, proxy(RaftLog.class, (unused, method, args) -> {
             if (method.equals(appendConfiguration)) {
-                leaderLog.set(elected, log);
-                oldVoters.set(args[1], oldVoters.get(joint));
+                write(leaderLog, elected, log);
+                write(oldVoters, args[1], read(oldVoters, joint));
             }
             return forward(method, log, args);
         }));

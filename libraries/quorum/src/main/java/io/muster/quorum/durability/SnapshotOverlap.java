@@ -54,6 +54,9 @@ final class SnapshotOverlap {
         TermIndex last = requireNonNull(arriving);
         RaftLog log = division.getRaftLog();
         long term = division.getInfo().getCurrentTerm();
+        // Ratis discards the queued writes at an installation, and their appends would never end.
+        TermIndex end = log.getLastEntryTermIndex();
+        await(() -> end == null || own.durableIndex(log) >= end.getIndex());
         isInstalling = true;
         own.write(() -> own.willEndAt(log, last, term)); // the log may end in a later term
         if (log.getTermIndex(last.getIndex()) != null) {

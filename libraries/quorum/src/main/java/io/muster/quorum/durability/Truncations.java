@@ -38,11 +38,6 @@ public final class Truncations implements StateMachine.DataApi {
         return CompletableFuture.completedFuture(null);
     }
 
-    /** A snapshot is about to replace the log, and Ratis discards the truncations that are still queued. */
-    public synchronized void discardQueued() {
-        executed = requested;
-    }
-
     /** Call it when the last truncation has completed. Ratis ignores an I/O error in one, and reports success. */
     synchronized void checkExecuted() throws IOException {
         if (executed < requested) {

@@ -19,6 +19,7 @@ import io.muster.quorum.files.WayBack;
 import io.muster.quorum.wire.ProtobufBridge;
 import io.muster.quorum.wire.QuorumMembers;
 import io.muster.quorum.wire.RatisIds;
+import io.muster.quorum.wire.RatisReflection;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Collection;
@@ -42,6 +43,7 @@ import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.util.AwaitToRun;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
@@ -162,7 +164,6 @@ final class MetadataStateMachine extends BaseStateMachine {
     public void pause() {
         rules.beforeInstallation();
         getLifeCycle().transition(LifeCycle.State.PAUSING);
-        own.truncations().discardQueued();
         snapshotConfiguration = rules.snapshotConfiguration().orElse(null);
         try {
             store.syncReceived();
@@ -217,12 +218,11 @@ final class MetadataStateMachine extends BaseStateMachine {
 
     /** Ratis logs a failure of the purge itself. The next snapshot repeats it. */
     private void purge(long index) {
-        try {
-            var unused =
-                    getServer().join().getDivision(getGroupId()).getRaftLog().purge(index);
-        } catch (IOException e) {
-            LOG.debug("The Raft division does not exist", e);
-        }
+        var unused = log().purge(index);
+    }
+
+    private RaftLog log() {
+        return rules.division().getRaftLog();
     }
 
     /** Takes a snapshot of the currently applied state; completes with its next offset. */
@@ -320,7 +320,6 @@ final class MetadataStateMachine extends BaseStateMachine {
 
     @Override
     public void notifyNotLeader(Collection<TransactionContext> pending) {
-        rules.deposed();
         leadership.lost();
     }
 
@@ -376,13 +375,23 @@ final class MetadataStateMachine extends BaseStateMachine {
         if (!failure.isClosing() && !failure.happened()) {
             repeatFailedConfiguration();
         }
+        stopEviction();
         reportClosed("Ratis closed the log of this voter unexpectedly; see the log lines above for the cause.");
+    }
+
+    /** Ratis closes its log next. It would wait for this thread while it holds the lock that the thread needs. */
+    private void stopEviction() {
+        try {
+            ((AwaitToRun) RatisReflection.part(log(), "cacheEviction")).close();
+        } catch (IllegalStateException e) {
+            LOG.debug("The Raft log is not open", e);
+        }
     }
 
     /** Ratis closes the division if it cannot store a configuration, and only logs why. Another attempt reports a full disk as one. */
     private void repeatFailedConfiguration() {
         try {
-            RaftLog log = getServer().join().getDivision(getGroupId()).getRaftLog();
+            RaftLog log = log();
             long next = getLastAppliedTermIndex().getIndex() + 1;
             LogEntryProto entry = next <= log.getLastCommittedIndex() ? log.get(next) : null;
             if (entry != null && entry.hasConfigurationEntry()) {

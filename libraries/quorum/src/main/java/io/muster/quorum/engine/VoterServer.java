@@ -6,6 +6,7 @@ import io.muster.quorum.QuorumSettings;
 import io.muster.quorum.durability.MembershipRules;
 import io.muster.quorum.durability.OwnProgress;
 import io.muster.quorum.durability.QuorumGuard;
+import io.muster.quorum.durability.RaftSteps;
 import io.muster.quorum.leadership.CommitTeller;
 import io.muster.quorum.leadership.PeerTraffic;
 import io.muster.quorum.wire.PeerChannels;
@@ -107,7 +108,7 @@ final class VoterServer implements AutoCloseable {
                         VoterTls.accept(
                                 security,
                                 builder.executor(SharedThreads.BLOCKING)
-                                        .intercept(rules)
+                                        .intercept(new RaftSteps(rules, own))
                                         .intercept(traffic)
                                         .intercept(guard)
                                         .addTransportFilter(traffic)));

@@ -48,6 +48,9 @@ public final class CommitTeller {
 
     private final Field caughtUp = RatisReflection.field(RatisReflection.type("FollowerInfoImpl"), "caughtUp");
 
+    private final Field cachedFollowers =
+            RatisReflection.field(RatisReflection.type("LeaderStateImpl$FollowerInfoMap"), "followerInfos");
+
     private final long intervalMs;
 
     private final Supplier<Optional<LogEntryProto>> committedVoters;
@@ -128,6 +131,11 @@ public final class CommitTeller {
             if (isRestart) {
                 RatisReflection.write(teller.caughtUp, follower, true);
                 follower.setNextIndex(division.getRaftLog().getNextIndex());
+                // A leader that removes itself would go on counting the acknowledgements of the former appender.
+                Object followers = RatisReflection.part(leader, "followerInfoMap");
+                synchronized (followers) {
+                    RatisReflection.write(teller.cachedFollowers, followers, null);
+                }
             }
             LeaderAppender previous = teller.appenders.get(follower.getId());
             var appender = new LeaderAppender(

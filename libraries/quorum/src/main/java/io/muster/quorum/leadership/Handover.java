@@ -1,5 +1,7 @@
 package io.muster.quorum.leadership;
 
+import static io.muster.quorum.wire.RatisReflection.part;
+
 import io.muster.quorum.wire.RatisIds;
 import io.muster.task.SharedThreads;
 import java.io.IOException;
@@ -8,7 +10,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntPredicate;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -16,6 +20,7 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.RaftServer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Transfers leadership to the most up-to-date follower. If a leader closed without this, it would cost an election
@@ -82,12 +87,23 @@ public final class Handover {
                 ClientId.randomId(), server.getId(), division.getMemberId().getGroupId(), 0, successor, leftMs);
         try {
             return server.transferLeadershipAsync(request)
+                    .whenComplete((_, _) -> forgetFailed(division))
                     .thenCompose(reply -> isUndecided(reply)
                             ? retry(server, division, successor, deadlineNs)
                             : CompletableFuture.completedFuture(reply.isSuccess()))
                     .exceptionally(error -> false);
         } catch (IOException e) {
             return CompletableFuture.completedFuture(false);
+        }
+    }
+
+    /** Ratis keeps a transfer that fails at once as pending, and refuses all writes while one is. */
+    @SuppressWarnings("unchecked")
+    private static void forgetFailed(RaftServer.Division division) {
+        var pending = (AtomicReference<@Nullable Object>) part(part(division, "transferLeadership"), "pending");
+        Object transfer = pending.get();
+        if (transfer != null && ((Future<?>) part(transfer, "replyFuture")).isDone()) {
+            pending.compareAndSet(transfer, null);
         }
     }
 

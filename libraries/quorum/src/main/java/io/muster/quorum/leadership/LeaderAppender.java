@@ -223,6 +223,9 @@ final class LeaderAppender extends GrpcLogAppender {
                 && !awaitsEntry()) {
             request = super.newAppendEntriesRequest(callId, true);
         }
+        if (!isRunning()) {
+            return null; // it may combine this leader's entries with its successor's commit index
+        }
         if (request != null) {
             told = Math.max(told, request.getLeaderCommit());
             awaitsEntrySince = null;

@@ -8,6 +8,7 @@ import io.muster.quorum.wire.RatisIds;
 import java.security.MessageDigest;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.FileChunkProto;
@@ -17,6 +18,8 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -29,10 +32,18 @@ import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
 import org.jspecify.annotations.Nullable;
 
-/** Sends Raft messages to voter 1 in the name of voter 2. Each call waits for the reply, which must report success. */
-record ScriptedLeader(QuorumHarness quorum, long term, boolean isOfAnotherCluster) {
+/** Sends Raft messages to voter 1 in the name of another voter, by default 2. Each call waits for the reply. */
+record ScriptedLeader(QuorumHarness quorum, long term, boolean isOfAnotherCluster, int id) {
     ScriptedLeader(QuorumHarness quorum, long term) {
         this(quorum, term, false);
+    }
+
+    ScriptedLeader(QuorumHarness quorum, long term, boolean isOfAnotherCluster) {
+        this(quorum, term, isOfAnotherCluster, 2);
+    }
+
+    ScriptedLeader as(int voter) {
+        return new ScriptedLeader(quorum, term, isOfAnotherCluster, voter);
     }
 
     /** A configuration entry of this leader's term. */
@@ -51,8 +62,36 @@ record ScriptedLeader(QuorumHarness quorum, long term, boolean isOfAnotherCluste
                 .build();
     }
 
-    /** Returns the acknowledged index. */
+    /** Returns the acknowledged index. The reply must report success. */
     long append(@Nullable LogEntryProto previous, long commit, LogEntryProto... entries) {
+        var reply = offer(previous, commit, entries);
+        assertThat(reply.getResult()).isEqualTo(AppendResult.SUCCESS);
+        return reply.getMatchIndex();
+    }
+
+    /** Whether the vote is granted. */
+    boolean requestVote(LogEntryProto last) {
+        var request = RequestVoteRequestProto.newBuilder()
+                .setServerRequest(header())
+                .setCandidateTerm(term)
+                .setCandidateLastEntry(TermIndex.valueOf(last).toProto());
+        return ask(RaftServerProtocolServiceGrpc.getRequestVoteMethod(), request.build())
+                .getServerReply()
+                .getSuccess();
+    }
+
+    /** Whether voter 1 agrees to take over. */
+    boolean transfer(LogEntryProto last) {
+        var request = StartLeaderElectionRequestProto.newBuilder()
+                .setServerRequest(header())
+                .setLeaderLastEntry(TermIndex.valueOf(last).toProto());
+        return ask(RaftServerProtocolServiceGrpc.getStartLeaderElectionMethod(), request.build())
+                .getServerReply()
+                .getSuccess();
+    }
+
+    /** Like {@link #append}, but accepts any result. */
+    AppendEntriesReplyProto offer(@Nullable LogEntryProto previous, long commit, LogEntryProto... entries) {
         var request = AppendEntriesRequestProto.newBuilder()
                 .setServerRequest(header())
                 .setLeaderTerm(term)
@@ -61,9 +100,7 @@ record ScriptedLeader(QuorumHarness quorum, long term, boolean isOfAnotherCluste
         if (previous != null) {
             request.setPreviousLog(TermIndex.valueOf(previous).toProto());
         }
-        var reply = send(RaftServerProtocolServiceGrpc.getAppendEntriesMethod(), request.build());
-        assertThat(reply.getResult()).isEqualTo(AppendResult.SUCCESS);
-        return reply.getMatchIndex();
+        return send(RaftServerProtocolServiceGrpc.getAppendEntriesMethod(), request.build());
     }
 
     /** Sends the first chunk of a snapshot whose next offset is 1. */
@@ -105,16 +142,29 @@ record ScriptedLeader(QuorumHarness quorum, long term, boolean isOfAnotherCluste
     private RaftRpcRequestProto.Builder header() {
         RaftGroupId group = isOfAnotherCluster ? RaftGroupId.randomId() : RatisIds.groupId(quorum.node(1).storage);
         return RaftRpcRequestProto.newBuilder()
-                .setRequestorId(ByteString.copyFromUtf8("2"))
+                .setRequestorId(ByteString.copyFromUtf8(Integer.toString(id)))
                 .setReplyId(ByteString.copyFromUtf8("1"))
                 .setRaftGroupId(RaftGroupIdProto.newBuilder().setId(group.toByteString()));
     }
 
-    private <Q, A> A send(MethodDescriptor<Q, A> method, Q request) {
-        ManagedChannel channel = NettyChannelBuilder.forAddress(
-                        "127.0.0.1", quorum.settings(1).bindPort())
+    private ManagedChannel connect() {
+        return NettyChannelBuilder.forAddress("127.0.0.1", quorum.settings(1).bindPort())
                 .usePlaintext()
                 .build();
+    }
+
+    private <Q, A> A ask(MethodDescriptor<Q, A> method, Q request) {
+        ManagedChannel channel = connect();
+        try {
+            return ClientCalls.blockingUnaryCall(
+                    channel, method, CallOptions.DEFAULT.withDeadlineAfter(20, TimeUnit.SECONDS), request);
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    private <Q, A> A send(MethodDescriptor<Q, A> method, Q request) {
+        ManagedChannel channel = connect();
         try {
             var call = ClientCalls.blockingBidiStreamingCall(
                     channel, method, CallOptions.DEFAULT.withDeadlineAfter(20, TimeUnit.SECONDS));

@@ -10,11 +10,17 @@ import ch.qos.logback.core.read.ListAppender;
 import io.muster.metadata.log.AppendOutcome;
 import io.muster.metadata.log.VoterSeat;
 import io.muster.quorum.engine.QuorumHarness.Node;
+import io.muster.quorum.wire.RatisReflection;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
+import org.apache.ratis.server.raftlog.RaftLogBase;
+import org.apache.ratis.thirdparty.com.google.common.util.concurrent.Uninterruptibles;
+import org.apache.ratis.util.AwaitToRun;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -41,40 +47,81 @@ class VoterCloseTest {
     }
 
     @Test
+    void itDoesNotDeadlockWithAnEvictionFromTheCache() throws Exception {
+        try (var quorum = new QuorumHarness(dir, 1, QuorumHarness.PATIENT)) {
+            Node leader = quorum.startAndElect();
+            var log = (RaftLogBase) leader.log.division().getRaftLog();
+            var isEvicting = new AtomicBoolean();
+            var eviction = new AwaitToRun("eviction", () -> {
+                isEvicting.set(true);
+                Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(1)); // until the close has the lock
+                log.writeLock().close();
+            });
+            ((AwaitToRun) RatisReflection.part(log, "cacheEviction")).close();
+            RatisReflection.write(RatisReflection.field(log.getClass(), "cacheEviction"), log, eviction.start());
+            await().pollInterval(Duration.ofMillis(5)).until(() -> {
+                eviction.signal();
+                return isEvicting.get();
+            });
+
+            Thread closing = Thread.ofPlatform().daemon().start(() -> quorum.stop(1));
+
+            assertThat(closing.join(QuorumHarness.PATIENCE)).isTrue();
+        }
+    }
+
+    @Test
     @EnabledOnOs(OS.LINUX)
     void aSnapshotIsClosedWhenItsTransferFails() throws Exception {
         try (var quorum = new QuorumHarness(dir, 1, QuorumHarness.PATIENT)) {
-            Node leader = quorum.startAndElect();
-            QuorumHarness.appendMany(leader, 1);
-
-            for (int i = 0; i < 4; i++) {
-                var large = QuorumHarness.noise("r" + i, 600_000);
-                assertThat(QuorumHarness.outcome(QuorumHarness.append(leader, large)))
-                        .isEqualTo(AppendOutcome.COMMITTED);
-            }
-            leader.log.takeSnapshot().toCompletableFuture().get();
-            Node added = quorum.startNewcomer(2);
-            int port = QuorumHarness.freePort();
-            try (var relay = new Relay(
-                    port,
-                    added.log
-                            .division()
-                            .getRaftServer()
-                            .getServerRpc()
-                            .getInetSocketAddress()
-                            .getPort())) {
-                relay.limit(100_000);
-                var change = leader.log.changeVoters(
-                        leader.log.seats(),
-                        List.of(leader.log.seats().get(0), new VoterSeat(added.log.raftId(), 2, "127.0.0.1:" + port)));
-                await().atMost(QuorumHarness.PATIENCE)
-                        .until(() -> openSnapshots(quorum) > 0
-                                || change.toCompletableFuture().isDone());
-                assertThat(change).isNotDone();
-            }
+            sendSlowSnapshot(quorum).close();
 
             await().atMost(QuorumHarness.PATIENCE).until(() -> openSnapshots(quorum) == 0);
         }
+    }
+
+    /** Ratis waits up to 5 s for the appenders, and holds the division's monitor meanwhile. */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aStepDownDoesNotWaitForASnapshotTransfer() throws Exception {
+        try (var quorum = new QuorumHarness(dir, 1, QuorumHarness.PATIENT);
+                Relay relay = sendSlowSnapshot(quorum)) {
+            relay.cut();
+
+            quorum.node(1).log.cancelVoterChange().toCompletableFuture().get(); // fails after 2 s
+
+            assertThat(openSnapshots(quorum)).isZero();
+        }
+    }
+
+    /** Returns the link to a new voter, while the leader sends a snapshot over it. */
+    private static Relay sendSlowSnapshot(QuorumHarness quorum) throws Exception {
+        Node leader = quorum.startAndElect();
+        QuorumHarness.appendMany(leader, 1);
+        for (int i = 0; i < 4; i++) {
+            assertThat(QuorumHarness.outcome(QuorumHarness.append(leader, QuorumHarness.noise("r" + i, 600_000))))
+                    .isEqualTo(AppendOutcome.COMMITTED);
+        }
+        leader.log.takeSnapshot().toCompletableFuture().get();
+        Node added = quorum.startNewcomer(2);
+        int port = QuorumHarness.freePort();
+        var relay = new Relay(
+                port,
+                added.log
+                        .division()
+                        .getRaftServer()
+                        .getServerRpc()
+                        .getInetSocketAddress()
+                        .getPort());
+        relay.limit(100_000);
+        var change = leader.log.changeVoters(
+                leader.log.seats(),
+                List.of(leader.log.seats().get(0), new VoterSeat(added.log.raftId(), 2, "127.0.0.1:" + port)));
+        await().atMost(QuorumHarness.PATIENCE)
+                .until(() -> openSnapshots(quorum) > 0
+                        || change.toCompletableFuture().isDone());
+        assertThat(change).isNotDone();
+        return relay;
     }
 
     private static long openSnapshots(QuorumHarness quorum) throws IOException {
