@@ -10,7 +10,7 @@ import io.muster.quorum.wire.RatisReflection;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.leader.FollowerInfo;
@@ -44,15 +44,17 @@ class LeaderRaceTest {
         QuorumHarness.appendMany(leader, 1);
         List<LogAppender> appenders = LeaderParts.appenders(leader);
         LogAppender restarting = appenders.getFirst();
-        CompletableFuture<Boolean> transfer;
+        var transfer = new FutureTask<>(() -> leader.log
+                .transferTo(RatisIds.nodeId(restarting.getFollowerId()))
+                .toCompletableFuture()
+                .get(10, TimeUnit.SECONDS));
         // The request waits for the monitor while Ratis replaces the appender of the successor.
         synchronized (leader.log.division()) {
-            transfer = leader.log
-                    .transferTo(RatisIds.nodeId(restarting.getFollowerId()))
-                    .toCompletableFuture();
+            Thread caller = Thread.ofPlatform().start(transfer);
+            await().pollInSameThread().until(() -> caller.getState() == Thread.State.WAITING);
             appenders.remove(restarting);
         }
-        assertThat(transfer.get(10, TimeUnit.SECONDS)).isFalse();
+        assertThat(transfer.get()).isFalse();
         appenders.add(restarting);
 
         QuorumHarness.appendMany(leader, 1);
