@@ -163,6 +163,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     @Override
     public void pause() {
         rules.beforeInstallation();
+        snapshots.beforeInstallation();
         getLifeCycle().transition(LifeCycle.State.PAUSING);
         snapshotConfiguration = rules.snapshotConfiguration().orElse(null);
         try {
@@ -180,6 +181,7 @@ final class MetadataStateMachine extends BaseStateMachine {
             store.syncNames();
             store.loadLatestSnapshot();
             load();
+            snapshots.afterInstallation();
         } catch (IOException | RuntimeException e) {
             failure.report("A snapshot from the leader cannot be loaded: " + e.getMessage(), e);
             throw e;

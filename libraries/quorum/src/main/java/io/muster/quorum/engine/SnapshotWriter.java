@@ -25,6 +25,9 @@ final class SnapshotWriter {
 
     private volatile Position position = new Position(TermIndex.INITIAL_VALUE, MetadataImage.EMPTY);
 
+    /** Whether a snapshot from the leader is being installed. Ratis then replaces the directory, so a write may fail on a healthy disk. */
+    private volatile boolean isInstalling;
+
     /** The last applied entry and the image after it. */
     private record Position(TermIndex at, MetadataImage image) {}
 
@@ -38,6 +41,16 @@ final class SnapshotWriter {
     /** An entry was applied or a snapshot was loaded, and {@code image} is the result. */
     void applied(TermIndex at, MetadataImage image) {
         position = new Position(at, image);
+    }
+
+    /** Ratis is about to install a snapshot from the leader. */
+    void beforeInstallation() {
+        isInstalling = true;
+    }
+
+    /** That snapshot was loaded, and reported as applied. */
+    void afterInstallation() {
+        isInstalling = false;
     }
 
     /** Takes a snapshot of the state that is applied when the task runs; completes with its next offset. */
@@ -75,8 +88,8 @@ final class SnapshotWriter {
                 done.complete(wanted.image().nextOffset());
             }
         } catch (IOException | RuntimeException e) {
-            boolean overtaken =
-                    position.at().getIndex() > wanted.at().getIndex() && store.getLatestSnapshot() != latest;
+            boolean overtaken = isInstalling
+                    || (position.at().getIndex() > wanted.at().getIndex() && store.getLatestSnapshot() != latest);
             if (done != null) {
                 done.completeExceptionally(e);
             }
