@@ -20,5 +20,5 @@ esac
 [[ -d target/lib ]] || mvn -B -q package
 rm -rf target/run
 mkdir target/run
-exec java --enable-native-access=ALL-UNNAMED -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dorg.slf4j.simpleLogger.logFile=target/run/clients.log \
+exec java -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dorg.slf4j.simpleLogger.logFile=target/run/clients.log \
     -cp 'target/classes:target/lib/*' "${program[@]}"

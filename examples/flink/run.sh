@@ -19,4 +19,4 @@ esac
 
 [[ -d target/lib ]] || mvn -B -q package
 rm -rf target/run
-exec java --enable-native-access=ALL-UNNAMED -Xmx64m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp 'target/classes:target/lib/*' "${program[@]}"
+exec java -Xmx64m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp 'target/classes:target/lib/*' "${program[@]}"

@@ -5,5 +5,5 @@ cd "$(dirname "$0")"
 
 [[ -d target/lib ]] || mvn -B -q package -DskipTests
 rm -rf target/run
-exec java --enable-native-access=ALL-UNNAMED -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dorg.slf4j.simpleLogger.defaultLogLevel=error \
+exec java -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dorg.slf4j.simpleLogger.defaultLogLevel=error \
     -cp 'target/classes:target/lib/*' log.Demo target/run

@@ -2,13 +2,13 @@ package io.muster.client.transport;
 
 import io.grpc.ManagedChannelBuilder;
 import io.muster.net.HostPort;
+import io.muster.netty.NativeTransport;
 import io.muster.security.Identity;
 import io.muster.shaded.io.grpc.netty.InternalNettyChannelBuilder;
 import io.muster.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.muster.shaded.io.netty.channel.EventLoopGroup;
 import io.muster.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.muster.shaded.io.netty.channel.ServerChannel;
-import io.muster.shaded.io.netty.channel.epoll.Epoll;
 import io.muster.shaded.io.netty.channel.epoll.EpollIoHandler;
 import io.muster.shaded.io.netty.channel.epoll.EpollServerSocketChannel;
 import io.muster.shaded.io.netty.channel.epoll.EpollSocketChannel;
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One user's reference to event loops for listeners and channels. The loops end after the last reference is closed. Thread-safe. */
 public final class EventLoops implements AutoCloseable {
-    private static final boolean EPOLL = Epoll.isAvailable();
+    private static final boolean EPOLL = NativeTransport.isAvailable();
     private static final int SHARED_THREADS = 2;
 
     /** Time for the last messages of closed channels, such as a broker's farewell. */
