@@ -125,6 +125,11 @@
                 </excludes>
               </artifactSet>
               <relocations>
+                <!-- Ratis's only use of that class fails on Netty 4.2; see WriteBuffer. -->
+                <relocation>
+                  <pattern>org.apache.ratis.thirdparty.io.netty.util.internal.PlatformDependent</pattern>
+                  <shadedPattern>io.muster.quorum.engine.WriteBuffer</shadedPattern>
+                </relocation>
                 <relocation>
                   <pattern>org.apache.ratis.thirdparty.io.netty</pattern>
                   <shadedPattern>io.muster.shaded.io.netty</shadedPattern>

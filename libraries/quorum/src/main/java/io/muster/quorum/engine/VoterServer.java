@@ -57,6 +57,8 @@ final class VoterServer implements AutoCloseable {
     /** Opens when the started division has released its directory. */
     private volatile CountDownLatch divisionClosed = new CountDownLatch(0);
 
+    private volatile Runnable releaseBuffer = () -> {};
+
     private VoterServer(
             RaftServer server,
             RaftLoops loops,
@@ -149,6 +151,7 @@ final class VoterServer implements AutoCloseable {
         DivisionBean.startWithout(server, division);
         divisionClosed = (CountDownLatch) RatisReflection.part(division, "closeFinishedLatch");
         members.follow(division);
+        releaseBuffer = new WriteBuffer(division)::release;
         rules.start();
         return division;
     }
@@ -174,7 +177,9 @@ final class VoterServer implements AutoCloseable {
         SharedThreads.BLOCKING.execute(() -> aidUntil(closed));
         try {
             server.close(); // skips a division that has begun to close itself, as after a disk error
-            if (!Waits.uninterruptibly(divisionClosed, Waits.deadlineNs(SELF_CLOSE_TIMEOUT))) {
+            if (Waits.uninterruptibly(divisionClosed, Waits.deadlineNs(SELF_CLOSE_TIMEOUT))) {
+                releaseBuffer.run();
+            } else {
                 LOG.warn(
                         "Ratis did not finish closing within {} s. If the next start finds the directory locked,"
                                 + " restart the process.",
