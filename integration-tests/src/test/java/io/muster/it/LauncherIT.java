@@ -69,6 +69,20 @@ class LauncherIT {
     }
 
     @Test
+    void onlyAJdkThatRestrictsFinalFieldsGetsTheFlagForThem() throws Exception {
+        String printed = Script.run(dir, """
+                mkdir -p jdk/bin && printf '#!/bin/sh\\necho "$*"\\n' >jdk/bin/java && chmod +x jdk/bin/java
+                for version in 25.0.3 26; do
+                  printf 'JAVA_VERSION="%s"' $version >jdk/release
+                  JAVA_HOME=$PWD/jdk MUSTER_CDS=off muster node
+                done
+                """);
+
+        assertThat(printed.lines().map(line -> line.contains(" --enable-final-field-mutation=ALL-UNNAMED ")))
+                .containsExactly(false, true);
+    }
+
+    @Test
     void theVersionNamesTheCommitIfTheSourceTreeHasOne() throws Exception {
         Path git = Path.of("../.git").toAbsolutePath();
         String release = Distribution.home().getFileName().toString().replace("muster-", "muster ");

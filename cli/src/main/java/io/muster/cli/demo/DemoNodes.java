@@ -48,6 +48,9 @@ final class DemoNodes {
         // several nodes share this machine, so a small heap and a quick start matter more than peak speed
         command.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:+ExitOnOutOfMemoryError"));
         command.addAll(List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"));
+        if (Runtime.version().feature() >= 26) { // as in the launcher
+            command.add("--enable-final-field-mutation=ALL-UNNAMED");
+        }
         String home = System.getProperty("muster.home");
         if (home != null) {
             Path conf = Path.of(home, "conf");

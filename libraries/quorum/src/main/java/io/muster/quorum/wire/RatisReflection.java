@@ -1,6 +1,7 @@
 package io.muster.quorum.wire;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
@@ -8,6 +9,7 @@ import java.lang.reflect.Field;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
 import org.apache.ratis.server.impl.ServerImplUtils;
 import org.jspecify.annotations.Nullable;
@@ -57,7 +59,9 @@ public final class RatisReflection {
         try {
             field.set(owner, value);
         } catch (IllegalAccessException e) {
-            throw unsupported(field.getName(), e);
+            boolean isFinalOfInstance =
+                    Modifier.isFinal(field.getModifiers()) && !Modifier.isStatic(field.getModifiers());
+            throw isFinalOfInstance ? mutationRefused(field, e) : unsupported(field.getName(), e);
         }
     }
 
@@ -90,6 +94,18 @@ public final class RatisReflection {
         } catch (NoSuchFieldException e) {
             throw unsupported(owner.getSimpleName() + "." + name, e);
         }
+    }
+
+    /** From Java 26 on, the JVM may refuse such a write unless the writing module is enabled for it (JEP 500). */
+    private static MusterException mutationRefused(Field field, Exception cause) {
+        String module = requireNonNullElse(RatisReflection.class.getModule().getName(), "ALL-UNNAMED");
+        return new MusterException(
+                ErrorCode.FAILED_PRECONDITION,
+                "A voter must write the final field "
+                        + field.getDeclaringClass().getSimpleName() + "." + field.getName()
+                        + " of Apache Ratis, which this JVM refuses. Start the JVM with --enable-final-field-mutation="
+                        + module + ".",
+                cause);
     }
 
     private static MusterException unsupported(String member, Exception cause) {

@@ -1,0 +1,4 @@
+@NullMarked
+package io.muster.quorum.wire;
+
+import org.jspecify.annotations.NullMarked;
