@@ -24,7 +24,7 @@ class DemoIT {
     @TempDir
     Path dir;
 
-    /** The README's command, word for word, in the source tree. */
+    /** The README's command, word for word, in the source tree. As at a first start, there is no class archive. */
     @Test
     @Tag("gate")
     @Timeout(150)
@@ -32,7 +32,7 @@ class DemoIT {
         String line = Script.found("```sh two-commands\n(.*)", Files.readString(Path.of("../README.md")))
                 .get(0);
 
-        assertThat(Script.run(dir, "cd \"$DIST/../../..\"; export MUSTER_SKIP_BUILD=1\n" + line))
+        assertThat(Script.run(dir, "cd \"$DIST/../../..\"; export MUSTER_SKIP_BUILD=1 MUSTER_CDS=off\n" + line))
                 .contains("300 partitions", "rejoined and leads partitions", "overlaps: 0)")
                 .doesNotContain(", the controller, which leads")
                 .containsPattern("kill -9 of node \\d, which leads [1-9]")
