@@ -73,6 +73,9 @@ class FootprintIT {
                         () -> ask(cluster, node, Question.ALLOCATE).equals(Integer.toString(2 << 20)));
                 assertThat(node.output()).doesNotContain("OutOfMemoryError", "direct memory");
             }
+            assertThat(cluster.node(1).output())
+                    .as("the JDK on muster-embedded")
+                    .doesNotContain("WARNING: ");
         }
     }
 

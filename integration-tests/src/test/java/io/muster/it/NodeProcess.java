@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A node of a {@link ProcessCluster}. Timeouts fail the test. Not thread-safe. */
 final class NodeProcess extends ManagedProcess {
+    /** Usually {@code muster node} runs on epoll, and a program on NIO, because it has no JVM flags. This reverses both. */
+    static final boolean SWAPS_TRANSPORTS = "swapped".equals(System.getProperty("test.transports"));
+
     /** A voter logs this when it begins to take part in elections. */
     static final String JOINED_QUORUM = "started in the quorum";
 
@@ -142,6 +145,9 @@ final class NodeProcess extends ManagedProcess {
                 "-Djava.util.logging.config.file=" + Distribution.home().resolve("conf/logging.properties"),
                 "-cp",
                 classPath));
+        if (SWAPS_TRANSPORTS) {
+            command.add("--enable-native-access=ALL-UNNAMED");
+        }
         if (classPath.startsWith(Distribution.classPath())) { // the archive fits no other jars
             Distribution.classArchive().ifPresent(archive -> command.add("-XX:SharedArchiveFile=" + archive));
         }
@@ -164,6 +170,12 @@ final class NodeProcess extends ManagedProcess {
         Map<String, String> variables = new HashMap<>(Map.of("MUSTER_HEAP_OPTS", "-Xms64m -Xmx512m"));
         variables.putAll(environment);
         variables.putAll(env);
+        if (SWAPS_TRANSPORTS) {
+            variables.merge(
+                    "MUSTER_NODE_OPTS",
+                    "-Dio.muster.shaded.io.netty.transport.noNative=true",
+                    (given, nio) -> given + " " + nio);
+        }
         launch(command, variables);
     }
 

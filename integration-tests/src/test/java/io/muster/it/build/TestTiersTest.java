@@ -25,7 +25,7 @@ class TestTiersTest {
     @Test
     void everyTestIsInOneTierAndEverySuiteHasTests() throws IOException {
         Set<String> suites = suiteRows()
-                .map(row -> row.get(0))
+                .map(row -> row.get(0).replaceFirst("-swap$", ""))
                 .filter(name -> !SUITES_WITHOUT_TAGS.contains(name))
                 .collect(Collectors.toSet());
         List<Path> sources = FILES.stream()
