@@ -21,12 +21,14 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The programs of docs/guides compile, and their settings are those that the matrix runs. */
+@Tag("gate")
 class GuidesTest {
     /** Names, addresses and files, which differ between any two clusters. */
     private static final Set<String> SITE_KEYS = Set.of(

@@ -12,12 +12,14 @@ import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.IntToLongFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The checks of the soak find planted leaks. The example's {@code VerifierTest} plants lost writes. */
+@Tag("gate")
 class SoakChecksTest {
     private static final int VOTER = 1;
     private static final int BROKER = 4;

@@ -17,10 +17,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The test plays the controller. The store loses nothing under a correct one, and does not hide the bugs of a wrong one. */
+@Tag("gate")
 class ReplicatedStoreTest {
     private static final String RESOURCE = ReplicatedStore.PREFIX + "test";
 

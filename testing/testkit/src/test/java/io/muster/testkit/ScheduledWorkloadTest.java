@@ -18,6 +18,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Periodic jobs with a {@link Schedule}. */
 @Timeout(60)
+@Tag("gate")
 class ScheduledWorkloadTest {
     @AutoClose("shutdownNow")
     private final ScheduledThreadPoolExecutor scheduler = new ScheduledThreadPoolExecutor(1);
