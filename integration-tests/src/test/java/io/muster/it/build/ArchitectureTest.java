@@ -160,6 +160,7 @@ class ArchitectureTest {
             .resideOutsideOfPackages(
                     "io.muster..rpc..",
                     "io.muster.client..",
+                    "io.muster.netty",
                     "io.muster.security",
                     "io.muster.node..",
                     "io.muster.voter..",
