@@ -3,6 +3,7 @@ package io.muster.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.it.lab.Skip;
+import io.muster.testkit.process.NodeHosts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,7 +55,8 @@ class JvmFlagsIT {
 
     /** The limit has room for the buffers of two voters, and the program keeps more. */
     private String rejoin(Artifact artifact, String... flags) throws Exception {
-        try (ProcessCluster cluster = ProcessCluster.prepare(dir, 1, 0, List.of(), Map.of())) {
+        Certificates certificates = Certificates.issue(dir.resolve("certificates"), 1, NodeHosts.LOOPBACK);
+        try (ProcessCluster cluster = ProcessCluster.prepare(dir, 1, 0, List.of(), certificates.required(Map.of()))) {
             List<String> command = EmbeddedJar.java(flags);
             command.addAll(List.of(
                     "-XX:MaxDirectMemorySize=10M",
