@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntPredicate;
@@ -87,7 +86,7 @@ public final class Handover {
                 ClientId.randomId(), server.getId(), division.getMemberId().getGroupId(), 0, successor, leftMs);
         try {
             return server.transferLeadershipAsync(request)
-                    .whenComplete((_, _) -> forgetFailed(division))
+                    .whenComplete((_, _) -> forgetFailed(division, request))
                     .thenCompose(reply -> isUndecided(reply)
                             ? retry(server, division, successor, deadlineNs)
                             : CompletableFuture.completedFuture(reply.isSuccess()))
@@ -99,10 +98,10 @@ public final class Handover {
 
     /** Ratis keeps a transfer that fails at once as pending, and refuses all writes while one is. */
     @SuppressWarnings("unchecked")
-    private static void forgetFailed(RaftServer.Division division) {
+    private static void forgetFailed(RaftServer.Division division, TransferLeadershipRequest ended) {
         var pending = (AtomicReference<@Nullable Object>) part(part(division, "transferLeadership"), "pending");
         Object transfer = pending.get();
-        if (transfer != null && ((Future<?>) part(transfer, "replyFuture")).isDone()) {
+        if (transfer != null && ended.equals(part(transfer, "request"))) {
             pending.compareAndSet(transfer, null);
         }
     }
