@@ -188,6 +188,13 @@ public final class MetadataImage {
         return nextOffset > 0 && logId != otherLogId;
     }
 
+    /** Whether this image supersedes one of the same log. The epoch comes first, because a diverged voter may have reached a higher offset. */
+    public boolean isLaterThan(MetadataImage other) {
+        return Generation.of(nextOffset) == Generation.of(other.nextOffset) && controllerEpoch != other.controllerEpoch
+                ? controllerEpoch > other.controllerEpoch
+                : nextOffset > other.nextOffset;
+    }
+
     /** The node id that the controller assigned last; 0 if none. */
     public int lastAssignedNodeId() {
         return lastAssignedNodeId;

@@ -2,6 +2,7 @@ package io.muster.metadata.log;
 
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.rpc.v1.VoterHalt;
 
 /**
  * Receives the events of a {@link MetadataLog}. {@link #onApplied}, {@link #onBarrier}, {@link #onIgnored}, {@link
@@ -29,6 +30,14 @@ public interface LogListener {
 
     /** The known leader changed; there may be none. */
     default void onLeaderKnown(Leadership leadership) {}
+
+    /** This voter has left the quorum, and its process goes on. {@link #onNotLeading} follows. */
+    default void onHalted(VoterHalt halt) {}
+
+    /** A voter that had diverged has moved its files aside. Its log is blank, and will start again. */
+    default void onCleared() {
+        onImageReplaced(MetadataImage.EMPTY);
+    }
 
     /** The log has failed. The process must end with this reason and a non-zero exit code. */
     default void onFailure(String reason, Throwable cause) {}

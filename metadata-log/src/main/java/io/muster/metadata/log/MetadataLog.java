@@ -56,6 +56,11 @@ public interface MetadataLog extends AutoCloseable {
     /** The replication position of every voter. Precise only on the leader. */
     ReplicationStatus replication();
 
+    /** On the leader: the node ids of the voters that answer, but have long taken none of the committed entries that they lack. */
+    default List<Integer> votersTakingNoEntries() {
+        return List.of();
+    }
+
     /** The voters according to the log itself, "id@host:port", in order of id; empty if unknown. */
     default List<String> votersInLog() {
         return List.of();

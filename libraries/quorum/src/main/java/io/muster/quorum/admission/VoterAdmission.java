@@ -174,7 +174,11 @@ public final class VoterAdmission {
             decision = decide(true, roundMs);
         }
         if (decision.verdict() instanceof Verdict.Rejoin) {
-            write(this::startOver);
+            write(() -> LOG.warn(
+                    "A newer directory of node {} has replaced this voter and is silent now, so this one rejoins with a blank log. The"
+                            + " former log was moved to {}; delete it when the node is ready",
+                    nodeId,
+                    startOver()));
             prepareToJoin(storage.generation(), decideNow().logHolders());
         } else if (decision.verdict() instanceof Verdict.Join join) {
             prepareToJoin(join.generation(), decision.logHolders());
@@ -188,15 +192,27 @@ public final class VoterAdmission {
         waits = "";
     }
 
-    private void startOver() throws IOException {
+    /** Returns where the former files are. */
+    private Path startOver() throws IOException {
         Path aside = directory.moveAside();
         reached = VoterPosition.NONE;
         raftId = RatisIds.newcomer(nodeId);
-        LOG.warn(
-                "A newer directory of node {} has replaced this voter and is silent now, so this one rejoins with a blank log. The"
-                        + " former log was moved to {}; delete it when the node is ready",
+        return aside;
+    }
+
+    /** Moves the files of a voter that has diverged aside, and returns the Raft id under which it waits to be added. Its log must not run. */
+    public String rejoin() {
+        List<Voter> voters = present.get();
+        present = () -> voters;
+        takesPart = false;
+        awaitsAddition = true;
+        write(() -> LOG.warn(
+                "Voter {} rejoins with a blank log. The former one was moved to {}, and may have acknowledged changes that the cluster lacks",
                 nodeId,
-                aside);
+                startOver()));
+        prepareToJoin(storage.generation(), new StartDecision(self(), List.of(), quickSurvey()).logHolders());
+        waits = "";
+        return raftId;
     }
 
     private void prepareToJoin(long generation, Map<Integer, String> logHolders) {

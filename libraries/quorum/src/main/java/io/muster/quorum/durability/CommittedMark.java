@@ -4,6 +4,7 @@ import io.muster.quorum.VoterPosition;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +45,7 @@ final class CommittedMark implements AutoCloseable {
 
     private final Path file;
     private volatile Content content;
-    private @Nullable FileChannel channel;
+    private volatile @Nullable FileChannel channel;
     /** Entries of lower terms may have been truncated. */
     private long cutBelowTerm;
 
@@ -52,6 +53,19 @@ final class CommittedMark implements AutoCloseable {
     CommittedMark(Path file) throws IOException {
         this.file = file;
         this.content = read(file);
+        if (Files.exists(file)) {
+            channel =
+                    FileChannel.open(file, StandardOpenOption.WRITE); // a later open would create a deleted file again
+        }
+    }
+
+    Path file() {
+        return file;
+    }
+
+    /** False until the file exists. */
+    boolean isOpen() {
+        return channel != null;
     }
 
     /** Everything up to this entry is fsynced to the log. */

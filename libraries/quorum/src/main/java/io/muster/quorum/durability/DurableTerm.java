@@ -8,6 +8,7 @@ import java.util.function.Consumer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.server.storage.RaftStorageMetadataFile;
+import org.apache.ratis.util.function.CheckedRunnable;
 
 /**
  * Stores a voter's term and vote in place of Ratis, and records them in its mark. Ratis calls it before it acts on either.
@@ -20,15 +21,23 @@ final class DurableTerm implements RaftStorageMetadataFile {
 
     private final Path current;
     private final CommittedMark mark;
+    private final CheckedRunnable<IOException> beforeWrite;
     private final Consumer<IOException> onDiskFailure;
     private RaftMeta stored;
     private boolean isFailing;
 
     /**
      * @param current the directory of Ratis's term and vote, which must exist
+     * @param beforeWrite throws if this voter must not vote
      * @param onDiskFailure called if the mark cannot be written
      */
-    DurableTerm(Path current, CommittedMark mark, Consumer<IOException> onDiskFailure) throws IOException {
+    DurableTerm(
+            Path current,
+            CommittedMark mark,
+            CheckedRunnable<IOException> beforeWrite,
+            Consumer<IOException> onDiskFailure)
+            throws IOException {
+        this.beforeWrite = beforeWrite;
         this.current = current;
         this.mark = mark;
         this.onDiskFailure = onDiskFailure;
@@ -49,6 +58,7 @@ final class DurableTerm implements RaftStorageMetadataFile {
         if (next.equals(stored)) {
             return;
         }
+        beforeWrite.run();
         write(next);
         try {
             mark.synced(next.term(), next.hasVote());

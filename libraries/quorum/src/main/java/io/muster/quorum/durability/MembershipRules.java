@@ -187,7 +187,7 @@ public final class MembershipRules {
                 && end.compareTo(ratis().lastEntry()) > 0;
     }
 
-    private boolean isOfThisGroup(RaftRpcRequestProto header) {
+    boolean isOfThisGroup(RaftRpcRequestProto header) {
         return header.getRaftGroupId()
                 .getId()
                 .equals(division().getMemberId().getGroupId().toByteString());

@@ -4,9 +4,13 @@ import io.muster.logging.SafeLogger;
 import io.muster.metadata.storage.DurableFiles;
 import io.muster.metadata.storage.StorageDirectory;
 import io.muster.quorum.VoterPosition;
+import io.muster.quorum.files.DivergedLogs;
 import io.muster.quorum.files.RaftFiles;
+import io.muster.rpc.v1.VoterHalt;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -30,7 +34,10 @@ public final class OwnProgress implements AutoCloseable {
     private final StoredConfiguration configuration;
     private final Consumer<IOException> onDiskFailure;
     private final FirstReply firstReply;
-    private final Truncations truncations = new Truncations();
+    private final Consumer<VoterHalt> onHalt;
+    private final OpenFiles files;
+    private final Truncations truncations = new Truncations(this::requireTakesPart);
+    private final AtomicBoolean isHalted = new AtomicBoolean();
     private volatile boolean hasReplied;
     private volatile RaftServer.@Nullable Division division;
     private volatile TruncationRecord truncated;
@@ -43,16 +50,23 @@ public final class OwnProgress implements AutoCloseable {
     /**
      * @param firstReply run once in a process, before the first answer to another voter
      * @param onDiskFailure called when the mark cannot be written; the voter must then stop
+     * @param onHalt called once, when this voter has ceased to answer, vote and flush
      */
-    public OwnProgress(StorageDirectory storage, FirstReply firstReply, Consumer<IOException> onDiskFailure)
+    public OwnProgress(
+            StorageDirectory storage,
+            FirstReply firstReply,
+            Consumer<IOException> onDiskFailure,
+            Consumer<VoterHalt> onHalt)
             throws IOException {
+        this.onHalt = onHalt;
         this.firstReply = firstReply;
         this.mark = new CommittedMark(storage.committedMark());
         this.storage = storage;
+        this.files = new OpenFiles(StartChecks.current(storage), mark);
         this.truncated = TruncationRecord.read(storage);
         try {
             this.configuration = new StoredConfiguration(storage, mark);
-            this.term = new DurableTerm(StartChecks.current(storage), mark, onDiskFailure);
+            this.term = new DurableTerm(StartChecks.current(storage), mark, this::requireTakesPart, onDiskFailure);
         } catch (IOException e) {
             mark.close();
             throw e;
@@ -62,12 +76,55 @@ public final class OwnProgress implements AutoCloseable {
 
     /** Called before each answer to another voter. Returns false if it must not be sent. */
     boolean takesPart() {
+        if (isHalted()) {
+            return false;
+        }
         if (!hasReplied) {
             synchronized (this) {
                 hasReplied = hasReplied || writes(firstReply::prepare);
             }
         }
         return hasReplied;
+    }
+
+    /** Whether the log is open. */
+    boolean hasStarted() {
+        return division != null;
+    }
+
+    boolean isHalted() {
+        return isHalted.get();
+    }
+
+    /** Leaves the quorum, because this voter has committed something else than its leader. */
+    public void diverged(String proof) {
+        if (isHalted.compareAndSet(false, true)) {
+            try {
+                DivergedLogs.mark(storage, proof);
+            } catch (IOException e) {
+                LOG.error(
+                        "Cannot mark the log in {} as diverged ({}). Copy it before you restart this node.",
+                        storage.path(),
+                        e.toString());
+            }
+            onHalt.accept(Halt.diverged(storage.identity().nodeId(), proof));
+        }
+    }
+
+    /** Leaves the quorum if the files are gone. Returns false if this voter has left it, for whatever reason. */
+    public boolean checkFiles() {
+        Optional<Path> lost = isHalted() ? Optional.empty() : files.lost();
+        if (lost.isPresent() && isHalted.compareAndSet(false, true)) {
+            onHalt.accept(Halt.filesLost(storage.identity().nodeId(), lost.get()));
+        }
+        return !isHalted();
+    }
+
+    /** Precedes each flush, term and vote. */
+    private void requireTakesPart() throws IOException {
+        if (!checkFiles()) {
+            throw new IOException("this voter has left the quorum");
+        }
     }
 
     /** Returns false if the write failed, which stops the voter. */
@@ -103,7 +160,9 @@ public final class OwnProgress implements AutoCloseable {
 
     /** Follows this division from now on. */
     public void follow(RaftServer.Division running) {
+        files.follow(running.getRaftLog());
         division = running;
+        var _ = checkFiles();
         note();
         var unused = noteSnapshot();
     }
@@ -220,16 +279,19 @@ public final class OwnProgress implements AutoCloseable {
 
     /** Makes a snapshot that is ahead of the log durable, and advances the mark to it. Returns false if the disk failed. */
     boolean noteSnapshot() {
-        return writes(() -> {
-            for (RaftFiles.Snapshot snapshot : RaftFiles.snapshots(storage.raftDirectory())) {
-                if (mark.content().reached().logEndsBefore(new VoterPosition(0, snapshot.term(), snapshot.index()))) {
-                    Path snapshots = DurableFiles.parentOf(snapshot.file());
-                    DurableFiles.syncDirectory(snapshots);
-                    DurableFiles.syncDirectory(DurableFiles.parentOf(snapshots));
-                    mark.written(snapshot.term(), snapshot.index());
-                }
-            }
-        });
+        return checkFiles()
+                && writes(() -> {
+                    for (RaftFiles.Snapshot snapshot : RaftFiles.snapshots(storage.raftDirectory())) {
+                        if (mark.content()
+                                .reached()
+                                .logEndsBefore(new VoterPosition(0, snapshot.term(), snapshot.index()))) {
+                            Path snapshots = DurableFiles.parentOf(snapshot.file());
+                            DurableFiles.syncDirectory(snapshots);
+                            DurableFiles.syncDirectory(DurableFiles.parentOf(snapshots));
+                            mark.written(snapshot.term(), snapshot.index());
+                        }
+                    }
+                });
     }
 
     /** Ratis has applied this configuration, or received it with a snapshot. Throws unless it is on the disk. */

@@ -1,11 +1,15 @@
 package io.muster.quorum.durability;
 
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
@@ -33,9 +37,13 @@ public final class RaftSteps implements ServerInterceptor {
     }
 
     private void onAppend(AppendEntriesRequestProto append, Consumer<Object> ratis) {
+        if (!mayFollow(append.getServerRequest(), () -> CommittedEntries.contradictedBy(append, rules.division()))) {
+            return;
+        }
         if (append.getEntriesCount() > 0) {
             follow(() -> {
-                if (own.beforeAppend(append)) {
+                // If the entries began a segment, Ratis would close the division on a missing file.
+                if (own.checkFiles() && own.beforeAppend(append)) {
                     rules.receive(append, ratis);
                 }
             });
@@ -44,6 +52,24 @@ public final class RaftSteps implements ServerInterceptor {
         } else {
             ratis.accept(append);
         }
+    }
+
+    private void onChunk(InstallSnapshotRequestProto chunk, Consumer<Object> ratis) {
+        if (mayFollow(chunk.getServerRequest(), () -> CommittedEntries.contradictedBy(chunk, rules.division()))) {
+            follow(() -> rules.receive(chunk, ratis));
+        }
+    }
+
+    /** False if this voter has left the quorum, or does so now, because the message contradicts what it has committed. */
+    private boolean mayFollow(RaftRpcRequestProto header, Supplier<Optional<TermIndex>> contradiction) {
+        if (!own.isHalted() && own.hasStarted() && rules.isOfThisGroup(header)) {
+            contradiction
+                    .get()
+                    .ifPresent(entry ->
+                            own.diverged("Leader " + header.getRequestorId().toStringUtf8() + " has term "
+                                    + entry.getTerm() + " at Raft index " + entry.getIndex() + "."));
+        }
+        return !own.isHalted();
     }
 
     private void follow(Runnable message) {
@@ -73,7 +99,7 @@ public final class RaftSteps implements ServerInterceptor {
                 Consumer<Object> ratis = checked -> super.onMessage((Q) checked);
                 switch (message) {
                     case AppendEntriesRequestProto append -> onAppend(committingOnlyCompared(append), ratis);
-                    case InstallSnapshotRequestProto chunk -> follow(() -> rules.receive(chunk, ratis));
+                    case InstallSnapshotRequestProto chunk -> onChunk(chunk, ratis);
                     default -> {
                         request = message;
                         super.onMessage(message);

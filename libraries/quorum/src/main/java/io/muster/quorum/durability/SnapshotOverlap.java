@@ -81,7 +81,7 @@ final class SnapshotOverlap {
 
     private void await(BooleanSupplier condition) {
         while (!condition.getAsBoolean()) {
-            if (!division.getInfo().isAlive()) {
+            if (!division.getInfo().isAlive() || own.isHalted()) {
                 throw new IllegalStateException("The voter stopped while it received a snapshot");
             }
             LockSupport.parkNanos(POLL_NS);

@@ -5,6 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.LongSupplier;
 import org.apache.ratis.statemachine.StateMachine;
+import org.apache.ratis.util.function.CheckedRunnable;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,9 +16,15 @@ import org.jspecify.annotations.Nullable;
  * index, and calls {@link #flush} before it raises the index again. Thread-safe.
  */
 public final class Truncations implements StateMachine.DataApi {
+    private final CheckedRunnable<IOException> beforeFlush;
     private long requested;
     private long executed;
     private long firstReplaced = Long.MAX_VALUE;
+
+    /** @param beforeFlush throws if the entries must not count as written */
+    Truncations(CheckedRunnable<IOException> beforeFlush) {
+        this.beforeFlush = beforeFlush;
+    }
 
     /** The last entry of the log in memory that is known to be on the disk. */
     synchronized long durableIndex(LongSupplier flushIndex) {
@@ -31,9 +38,16 @@ public final class Truncations implements StateMachine.DataApi {
     }
 
     @Override
-    public synchronized CompletableFuture<@Nullable Void> flush(long index) {
-        if (executed == requested) {
-            firstReplaced = Long.MAX_VALUE;
+    public CompletableFuture<@Nullable Void> flush(long index) {
+        try {
+            beforeFlush.run();
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+        synchronized (this) {
+            if (executed == requested) {
+                firstReplaced = Long.MAX_VALUE;
+            }
         }
         return CompletableFuture.completedFuture(null);
     }

@@ -11,6 +11,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -45,6 +46,7 @@ final class Appender implements Runnable {
     private final DivisionInfo info;
     private final RaftLog log;
     private final CreationSeries series;
+    private final BooleanSupplier hasFiles;
     private long lastCallId;
     private volatile boolean stopped;
 
@@ -54,7 +56,9 @@ final class Appender implements Runnable {
      * @param division accepts requests on the calling thread, in order; this saves a thread switch compared with the
      * server's own API
      */
-    Appender(RaftServer.Division division, CreationSeries series) {
+    /** @param hasFiles asked before each entry: if it began a segment, Ratis would close the division on a missing file */
+    Appender(RaftServer.Division division, CreationSeries series, BooleanSupplier hasFiles) {
+        this.hasFiles = hasFiles;
         this.self = division.getMemberId().getPeerId();
         this.groupId = division.getMemberId().getGroupId();
         this.division = (RaftClientAsynchronousProtocol) division;
@@ -124,7 +128,7 @@ final class Appender implements Runnable {
 
     private void submit(Waiting next) {
         long epoch = next.message().entry().getControllerEpoch();
-        if (!info.isLeader() || info.getCurrentTerm() != epoch) {
+        if (!info.isLeader() || info.getCurrentTerm() != epoch || !hasFiles.getAsBoolean()) {
             next.outcome().complete(AppendOutcome.REFUSED);
             return;
         }

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,8 +21,15 @@ final class Failure {
     private final AtomicReference<String> reason = new AtomicReference<>();
     private final LogListener listener;
 
+    private volatile BooleanSupplier takesPart = () -> true;
+
     Failure(LogListener listener) {
         this.listener = listener;
+    }
+
+    /** A failure counts only if {@code check} passes. A voter whose files are gone has many, and must keep running. */
+    void onlyIf(BooleanSupplier check) {
+        takesPart = check;
     }
 
     /** The log is being closed on purpose: from now on nothing counts as a failure. */
@@ -44,7 +52,7 @@ final class Failure {
     }
 
     void report(String sentence, @Nullable Throwable cause) {
-        if (closing.get() || !reason.compareAndSet(null, sentence)) {
+        if (closing.get() || !takesPart.getAsBoolean() || !reason.compareAndSet(null, sentence)) {
             LOG.debug("Ignored during shutdown: {}", sentence, cause);
             return;
         }

@@ -24,11 +24,13 @@ import io.muster.quorum.HistoryRetention;
 import io.muster.quorum.NewestVoters;
 import io.muster.quorum.QuorumSettings;
 import io.muster.quorum.VoterPosition;
+import io.muster.quorum.durability.Halt;
 import io.muster.quorum.durability.MembershipRules;
 import io.muster.quorum.durability.OwnProgress;
 import io.muster.quorum.durability.StartChecks;
 import io.muster.quorum.durability.StartRepairs;
 import io.muster.quorum.files.DiskFailure;
+import io.muster.quorum.files.DivergedLogs;
 import io.muster.quorum.files.HistoryArchive;
 import io.muster.quorum.files.RaftFiles;
 import io.muster.quorum.files.RatisLogReader;
@@ -41,27 +43,30 @@ import io.muster.quorum.leadership.Handover;
 import io.muster.quorum.leadership.PeerConnections;
 import io.muster.quorum.leadership.PeerTraffic;
 import io.muster.quorum.leadership.ReplicationView;
+import io.muster.quorum.leadership.StuckFollowers;
 import io.muster.quorum.wire.QuorumMembers;
 import io.muster.quorum.wire.RatisIds;
+import io.muster.rpc.v1.VoterHalt;
 import io.muster.security.TransportSecurity;
-import io.muster.task.Surviving;
+import io.muster.task.SharedThreads;
 import io.muster.task.Threads;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -97,25 +102,23 @@ public final class RatisMetadataLog implements MetadataLog {
     private final PeerTraffic traffic;
     private final ExitNotices exits = new ExitNotices();
     private final ExecutorService snapshotThread;
-    private final ScheduledExecutorService timer;
-    /** A separate thread, because writing files may hang with the disk. */
-    private final ScheduledExecutorService diskTimer;
 
-    private volatile @Nullable Running running;
+    private volatile @Nullable RunningLog running;
+    private volatile @Nullable Halted halted;
     private volatile @Nullable Failure failure;
     private volatile @Nullable OwnProgress progress;
     private volatile @Nullable DiskHandover disk;
 
-    /** The objects that exist between start and close. */
-    private record Running(
-            VoterServer server,
-            RaftServer.Division division,
-            MetadataStateMachine machine,
-            VoterViews views,
-            Appender appender,
-            PeerConnections connections,
-            ElectionTimer elections,
-            ReplicationView view) {}
+    /**
+     * What is left of a voter that has left the quorum.
+     *
+     * @param stopped completes when Ratis has released the files
+     */
+    private record Halted(
+            VoterHalt halt,
+            Supplier<MetadataImage> image,
+            Supplier<Optional<VoterView>> view,
+            CompletableFuture<?> stopped) {}
 
     /** Without TLS. */
     public RatisMetadataLog(QuorumSettings settings, StorageDirectory storage) {
@@ -153,8 +156,13 @@ public final class RatisMetadataLog implements MetadataLog {
                 TimeUnit.MILLISECONDS.toNanos(settings.electionTimeoutMaxMs()),
                 System::nanoTime);
         this.snapshotThread = Threads.serial("muster-snapshot-" + nodeId, new ThreadPoolExecutor.AbortPolicy());
-        this.timer = Executors.newSingleThreadScheduledExecutor(Threads.daemons("muster-quorum-" + nodeId));
-        this.diskTimer = Executors.newSingleThreadScheduledExecutor(Threads.daemons("muster-disk-" + nodeId));
+        if (DivergedLogs.isMarked(storage)) {
+            halted = new Halted(
+                    Halt.diverged(nodeId, "An earlier process found that."),
+                    () -> MetadataImage.EMPTY,
+                    Optional::empty,
+                    CompletableFuture.completedFuture(true));
+        }
     }
 
     /**
@@ -163,7 +171,8 @@ public final class RatisMetadataLog implements MetadataLog {
      */
     private String firstId() {
         boolean wasCatchingUp = !milestones.logHolders().isEmpty() && !RaftFiles.isBlank(storage.raftDirectory());
-        if ((initialVoters.isEmpty() || wasCatchingUp) && !milestones.wasAdmitted()) {
+        boolean wasRejoining = !DivergedLogs.kept(storage).isEmpty();
+        if ((initialVoters.isEmpty() || wasCatchingUp || wasRejoining) && !milestones.wasAdmitted()) {
             return RatisIds.newcomer(nodeId);
         }
         if (!milestones.wasAdmitted()) {
@@ -227,7 +236,7 @@ public final class RatisMetadataLog implements MetadataLog {
 
     /** The voters of the newest configuration; during a change, the old and the new ones. Empty unless this log runs. */
     public List<VoterSeat> allSeats() {
-        Running now = running;
+        RunningLog now = running;
         return now == null ? List.of() : seats(now.division().getRaftConf().getAllPeers());
     }
 
@@ -235,7 +244,7 @@ public final class RatisMetadataLog implements MetadataLog {
     public void relocate(String voterRaftId, HostPort endpoint) {
         RaftPeer peer = RatisIds.peer(voterRaftId, endpoint.toString());
         members.relocate(peer);
-        Running now = running;
+        RunningLog now = running;
         if (now != null && !voterRaftId.equals(raftId)) {
             now.connections().reconnect(peer.getId());
         }
@@ -247,13 +256,13 @@ public final class RatisMetadataLog implements MetadataLog {
 
     @Override
     public CompletionStage<@Nullable Void> changeVoters(List<VoterSeat> now, List<VoterSeat> next) {
-        Running log = started();
+        RunningLog log = started();
         return VoterChange.start(log.server().ratis(), log.division(), now, next);
     }
 
     @Override
     public CompletionStage<@Nullable Void> cancelVoterChange() {
-        Running log = started();
+        RunningLog log = started();
         return VoterChange.cancel(log.server().ratis(), log.division());
     }
 
@@ -264,15 +273,20 @@ public final class RatisMetadataLog implements MetadataLog {
     }
 
     private void startQuorum(LogListener listener) {
+        halt().ifPresent(halt -> {
+            throw new MusterException(ErrorCode.FAILED_PRECONDITION, halt.getReason());
+        });
         var end = new Failure(listener);
         failure = end;
+        var halting = new CompletableFuture<VoterHalt>();
+        var started = new CompletableFuture<Boolean>();
         VoterServer server = null;
-        DivisionWatch watch;
-        PeerConnections connections;
         try {
             StartRepairs.checkAndRepair(storage);
-            var own = new OwnProgress(storage, this::noteFirstReply, error -> end.reportDisk(storage.path(), error));
+            var own = new OwnProgress(
+                    storage, this::noteFirstReply, error -> end.reportDisk(storage.path(), error), halting::complete);
             progress = own;
+            end.onlyIf(own::checkFiles);
             var teller = new CommitTeller(settings.appendIntervalMs(), members::committed);
             var views = new VoterViews(raftId, rules, own::durableIndex);
             var machine = new MetadataStateMachine(
@@ -291,27 +305,40 @@ public final class RatisMetadataLog implements MetadataLog {
                         teller.applied();
                         own.note();
                     });
+            var _ = halting.thenAccept(halt -> leave(halt, machine, views, listener, started));
             server = VoterServer.build(settings, storage, members, security, machine, teller, own, rules, traffic);
             RaftServer.Division division = server.start();
             own.follow(division);
             views.started(division.getRaftLog().getLastEntryTermIndex());
-            var appender = new Appender(division, teller.series());
+            var appender = new Appender(division, teller.series(), own::checkFiles);
             Threads.daemon("muster-append-" + nodeId, appender).start();
-            connections = new PeerConnections(division, settings, members, teller);
-            var elections = new ElectionTimer(division, settings, members, rules, traffic, timer);
-            var view = new ReplicationView(members, division);
-            running = new Running(server, division, machine, views, appender, connections, elections, view);
-            watch = new DivisionWatch(division, own, end);
+            var timer = Executors.newSingleThreadScheduledExecutor(Threads.daemons("muster-quorum-" + nodeId));
+            var now = new RunningLog(
+                    server,
+                    division,
+                    machine,
+                    views,
+                    own,
+                    appender,
+                    new PeerConnections(division, settings, members, teller),
+                    new ElectionTimer(division, settings, members, rules, traffic, timer),
+                    new ReplicationView(members, division),
+                    new StuckFollowers(division),
+                    timer,
+                    Executors.newSingleThreadScheduledExecutor(Threads.daemons("muster-disk-" + nodeId)));
+            running = now;
+            startTimers(now, end);
         } catch (IOException | RuntimeException e) {
             end.closing();
-            if (server != null) {
+            if (server != null && running == null) {
                 server.close();
             }
+            started.complete(false);
             close();
             throw StartFailure.explain(e, settings, storage);
+        } finally {
+            started.complete(true);
         }
-        started().elections().start();
-        lookFromNowOn(watch, connections);
         LOG.info(
                 "Voter {} started in the quorum {} of cluster {}",
                 nodeId,
@@ -319,13 +346,83 @@ public final class RatisMetadataLog implements MetadataLog {
                 storage.identity().clusterId());
     }
 
-    private void lookFromNowOn(DivisionWatch watch, PeerConnections connections) {
-        repeat("the history expiry", () -> snapshotThread.execute(this::updateArchive), HISTORY_EXPIRY_MS);
-        repeat("the Raft division check", watch::look, DivisionWatch.LOOK_MS);
-        repeat("the check of the connections to other voters", connections::look, PeerConnections.LOOK_MS);
+    private void startTimers(RunningLog now, Failure end) {
+        now.elections().start();
+        now.repeat("the history expiry", () -> snapshotThread.execute(this::updateArchive), HISTORY_EXPIRY_MS);
+        now.repeat(
+                "the Raft division check",
+                new DivisionWatch(now.division(), now.own(), end)::look,
+                DivisionWatch.LOOK_MS);
+        now.repeat("the check of the followers' progress", now.stuck()::sample, DivisionWatch.LOOK_MS);
+        now.repeat("the check of the connections to other voters", now.connections()::look, PeerConnections.LOOK_MS);
+        now.repeatOnDiskTimer("the check of the voter's files", now.own()::checkFiles, DivisionWatch.LOOK_MS);
         DiskHandover handover = diskHandover();
         disk = handover;
-        handover.start(diskTimer);
+        handover.start(now.diskTimer());
+    }
+
+    /** The voter already answers nothing. Ratis is closed on another thread, because this may be one of its own. */
+    private void leave(
+            VoterHalt halt,
+            MetadataStateMachine machine,
+            VoterViews views,
+            LogListener listener,
+            CompletableFuture<?> started) {
+        views.freeze(halt.getFilesLost()
+                && started.isDone()
+                && rules.division().getInfo().isAlive());
+        var stopped = new CompletableFuture<Boolean>();
+        halted = new Halted(
+                halt, halt.getFilesLost() ? machine::image : () -> MetadataImage.EMPTY, views::current, stopped);
+        LOG.error("{}", halt.getReason());
+        var _ = started.thenRunAsync(
+                        () -> {
+                            listener.onHalted(halt);
+                            listener.onNotLeading("it has left the quorum");
+                            stop();
+                            listener.onNotLeading("it has left the quorum"); // an election may just have ended
+                            listener.onLeaderKnown(Leadership.NONE);
+                        },
+                        SharedThreads.BLOCKING)
+                .whenComplete((_, error) -> {
+                    if (error != null) {
+                        LOG.warn("Voter {} did not leave the quorum cleanly", nodeId, error);
+                    }
+                    stopped.complete(true);
+                });
+    }
+
+    /** Why this voter has left the quorum, although it is not closed. Never waits for I/O. */
+    public Optional<VoterHalt> halt() {
+        return Optional.ofNullable(halted).map(Halted::halt);
+    }
+
+    /** Leaves the quorum now if the files are gone, which otherwise takes up to a second on an idle log. */
+    public void checkFiles() {
+        RunningLog now = running;
+        if (now != null) {
+            var _ = now.own().checkFiles();
+        }
+    }
+
+    /** Leaves the quorum, because this voter has committed something else than its leader. */
+    public void diverged(String proof) {
+        RunningLog now = running;
+        if (now != null) {
+            now.own().diverged(proof);
+        }
+    }
+
+    /**
+     * Lets a voter that has diverged {@link #start} again, as one that waits to be added.
+     *
+     * @param moveAside makes its directory blank, and returns its new Raft id
+     */
+    public void startOver(Supplier<String> moveAside) {
+        Objects.requireNonNull(halted).stopped().join();
+        useRaftId(moveAside.get());
+        progress = null;
+        halted = null;
     }
 
     private void expectWrite() {
@@ -333,11 +430,6 @@ public final class RatisMetadataLog implements MetadataLog {
         if (handover != null) {
             handover.expectWrite();
         }
-    }
-
-    private void repeat(String name, Runnable look, long pauseMs) {
-        var unused =
-                timer.scheduleWithFixedDelay(Surviving.failures(name, look), pauseMs, pauseMs, TimeUnit.MILLISECONDS);
     }
 
     /** From here on, others may count on this voter: a directory that forgets this is not the same voter. */
@@ -360,14 +452,14 @@ public final class RatisMetadataLog implements MetadataLog {
     }
 
     DiskHandover diskHandover() {
-        Running now = started();
+        RunningLog now = started();
         return new DiskHandover(members, settings, now.server().ratis(), now.division());
     }
 
     @Override
     public CompletionStage<AppendOutcome> append(LogEntry entry) {
         expectWrite();
-        Running now = running;
+        RunningLog now = running;
         return now == null
                 ? CompletableFuture.completedStage(AppendOutcome.REFUSED)
                 : now.appender().append(entry);
@@ -380,14 +472,22 @@ public final class RatisMetadataLog implements MetadataLog {
 
     @Override
     public MetadataImage image() {
-        Running now = running;
+        RunningLog now = running;
+        Halted left = halted;
+        if (left != null) {
+            return left.image().get();
+        }
         return now == null ? MetadataImage.EMPTY : now.machine().image();
     }
 
     @Override
     public Optional<VoterView> voterView() {
-        Running now = running;
+        RunningLog now = running;
         Failure end = failure;
+        Halted left = halted;
+        if (left != null) {
+            return left.view().get();
+        }
         if (now == null || end == null) {
             return Optional.empty();
         }
@@ -399,8 +499,8 @@ public final class RatisMetadataLog implements MetadataLog {
 
     @Override
     public Leadership leadership() {
-        Running now = running;
-        if (now == null) {
+        RunningLog now = running;
+        if (now == null || halted != null) {
             return Leadership.NONE;
         }
         DivisionInfo info = now.division().getInfo();
@@ -412,13 +512,19 @@ public final class RatisMetadataLog implements MetadataLog {
 
     @Override
     public ReplicationStatus replication() {
-        Running now = running;
+        RunningLog now = running;
         if (now == null) {
             return new ReplicationStatus(Leadership.NONE, -1, -1, -1, List.of());
         }
         Map<Integer, String> directories = new HashMap<>(milestones.knownDirectories());
         directories.put(nodeId, storage.identity().directoryId());
         return now.view().status(leadership(), directories, exits);
+    }
+
+    @Override
+    public List<Integer> votersTakingNoEntries() {
+        RunningLog now = running;
+        return now == null ? List.of() : now.stuck().nodeIds();
     }
 
     /** The exit notices that {@link #replication} takes into account. */
@@ -428,7 +534,7 @@ public final class RatisMetadataLog implements MetadataLog {
 
     @Override
     public List<String> votersInLog() {
-        Running now = running;
+        RunningLog now = running;
         return now == null ? List.of() : now.view().votersInLog();
     }
 
@@ -467,13 +573,13 @@ public final class RatisMetadataLog implements MetadataLog {
 
     @Override
     public CompletionStage<Boolean> resign() {
-        Running now = started();
+        RunningLog now = started();
         return Handover.resign(now.server().ratis(), now.division());
     }
 
     @Override
     public CompletionStage<Boolean> transferTo(int successor) {
-        Running now = running;
+        RunningLog now = running;
         return now == null
                 ? CompletableFuture.completedStage(false)
                 : Handover.resign(now.server().ratis(), now.division(), id -> id == successor);
@@ -485,7 +591,7 @@ public final class RatisMetadataLog implements MetadataLog {
      */
     @Override
     public void leaderIsGone(int deadLeader, BooleanSupplier stillGone) {
-        Running now = running;
+        RunningLog now = running;
         if (now != null) {
             now.elections().leaderIsGone(deadLeader, stillGone);
         }
@@ -506,7 +612,7 @@ public final class RatisMetadataLog implements MetadataLog {
      * System.nanoTime}.
      */
     public OptionalLong lastHeardNs(int voter) {
-        Running now = running;
+        RunningLog now = running;
         OptionalLong message = members.ofNode(voter)
                 .map(id -> traffic.lastHeardNs(id.toByteString()))
                 .orElse(OptionalLong.empty());
@@ -516,25 +622,26 @@ public final class RatisMetadataLog implements MetadataLog {
 
     @Override
     public void close() {
-        Failure end = failure;
-        if (end != null) {
-            end.closing();
-        }
-        Running now = running;
-        running = null;
-        timer.shutdownNow();
-        diskTimer.shutdownNow();
-        OwnProgress own = progress;
-        if (now != null) {
-            now.appender().stop();
-            if (own != null) {
-                own.note();
-            }
-            now.server().close();
+        stop();
+        Halted left = halted;
+        if (left != null) {
+            left.stopped().join();
+            halted = new Halted(left.halt(), () -> MetadataImage.EMPTY, Optional::empty, left.stopped());
         }
         snapshotThread.shutdown();
-        if (own != null) {
-            own.close();
+        Optional.ofNullable(progress).ifPresent(OwnProgress::close);
+    }
+
+    private void stop() {
+        Optional.ofNullable(failure).ifPresent(Failure::closing);
+        RunningLog now;
+        synchronized (this) {
+            now = running;
+            running = null;
+        }
+        disk = null;
+        if (now != null) {
+            now.stop();
         }
     }
 
@@ -546,7 +653,7 @@ public final class RatisMetadataLog implements MetadataLog {
 
     /** The position that another voter has acknowledged to this one, while this one leads. */
     public Optional<VoterPosition> acknowledgedBy(String voterRaftId) {
-        Running now = running;
+        RunningLog now = running;
         int node = RatisIds.nodeId(voterRaftId);
         // The leader tracks followers by node, and a node that rejoins has not acknowledged what its earlier directory
         // has.
@@ -560,8 +667,8 @@ public final class RatisMetadataLog implements MetadataLog {
                 : now.view().acknowledgedBy(node);
     }
 
-    private Running started() {
-        Running now = running;
+    private RunningLog started() {
+        RunningLog now = running;
         if (now == null) {
             throw new MusterException(ErrorCode.UNAVAILABLE, "The quorum log of this voter is not running.");
         }

@@ -49,6 +49,9 @@ final class VoterViews {
 
     private long previousIndex;
 
+    private boolean isFrozen;
+    private Optional<VoterView> frozen = Optional.empty();
+
     VoterViews(String raftId, MembershipRules rules, LongSupplier durableIndex) {
         this.raftId = raftId;
         this.nodeId = RatisIds.nodeId(raftId);
@@ -105,7 +108,29 @@ final class VoterViews {
         }
     }
 
+    /**
+     * This voter has left the quorum.
+     *
+     * @param keepsPromising whether it answers like a voter that lags forever. Its reports then prove the end of no lease
+     */
+    synchronized void freeze(boolean keepsPromising) {
+        frozen = current()
+                .filter(_ -> keepsPromising)
+                .map(view -> new VoterView(
+                        nodeId,
+                        raftId,
+                        view.image(),
+                        view.voterSets(),
+                        view.votersVersion(),
+                        view.transitions(),
+                        false));
+        isFrozen = true;
+    }
+
     synchronized Optional<VoterView> current() {
+        if (isFrozen) {
+            return frozen;
+        }
         if (voters.isEmpty() || !hasReplayed()) {
             return previous.map(old -> new VoterView(
                     nodeId,

@@ -68,8 +68,9 @@ public final class QuorumMembers {
         }
     }
 
-    /** Makes this a voter that waits to be added under that id. Only before its log starts. */
+    /** Makes this a voter that waits to be added under that id. Only while its log does not run. */
     public void joinAs(RaftPeerId id) {
+        division = null;
         self = id;
         known = List.of();
         committed = null;

@@ -4,6 +4,7 @@ import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.log.Leadership;
 import io.muster.metadata.log.LogListener;
+import io.muster.rpc.v1.VoterHalt;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
@@ -57,6 +58,11 @@ public final class HeardListener implements LogListener {
     @Override
     public void onLeaderKnown(Leadership leadership) {
         heard.add("leader " + leadership.leaderId());
+    }
+
+    @Override
+    public void onHalted(VoterHalt halt) {
+        failures.add(halt.getReason());
     }
 
     @Override

@@ -113,4 +113,18 @@ class LeaderRaceTest {
         quorum.awaitOffset(2);
         assertThat(LeaderParts.appenders(leader)).hasSize(2).doesNotContain(appender);
     }
+
+    @Test
+    void itNamesAFollowerThatAnswersButTakesNoEntries() throws Exception {
+        QuorumHarness.appendMany(leader, 1);
+        int follower = RatisIds.nodeId(LeaderParts.appenders(leader).getFirst().getFollowerId());
+        firewall.appends = (to, append) -> to != follower - firewall.firstId || append.getEntriesCount() == 0;
+        QuorumHarness.appendMany(leader, 1);
+        assertThat(leader.log.votersTakingNoEntries()).isEmpty();
+
+        await().atMost(QuorumHarness.PATIENCE).until(leader.log::votersTakingNoEntries, List.of(follower)::equals);
+
+        firewall.open();
+        await().until(() -> leader.log.votersTakingNoEntries().isEmpty());
+    }
 }

@@ -11,6 +11,7 @@ import io.muster.metadata.storage.StorageDirectory;
 import io.muster.quorum.QuorumSettings;
 import io.muster.quorum.engine.RatisMetadataLog;
 import io.muster.quorum.oracle.Trace.Rule;
+import io.muster.rpc.v1.VoterHalt;
 import java.nio.file.Path;
 import org.apache.ratis.server.RaftServer;
 import org.junit.platform.commons.support.ReflectionSupport;
@@ -93,6 +94,11 @@ final class RunningVoter implements LogListener, AutoCloseable {
     public void onNotLeading(String why) {
         trace.add(raftId() + " does not lead: " + why);
         leadingEpoch = 0;
+    }
+
+    @Override
+    public void onHalted(VoterHalt halt) {
+        trace.fail(Rule.NO_FAILURE, halt.getReason());
     }
 
     @Override
