@@ -9,6 +9,7 @@ import io.muster.net.HostLookup;
 import io.muster.node.http.HealthCheck;
 import io.muster.node.voter.VoterRole;
 import io.muster.rpc.v1.NodeStatus;
+import io.muster.rpc.v1.VoterHalt;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,6 +79,7 @@ final class NodeHealth {
             checks.add(new HealthCheck("leader", () -> voter.leaderProblem().filter(problem -> !isServing())));
             checks.add(new HealthCheck("caught_up", () -> voter.lagProblem(LAG_MAX)));
             checks.add(new HealthCheck("renews_leases", () -> renewalProblem(voter)));
+            checks.add(HealthCheck.warning("votes", () -> voter.halt().map(VoterHalt::getReason)));
         }
         if (agent != null) {
             checks.add(new HealthCheck("broker_caught_up", () -> broker().flatMap(NodeHealth::feedProblem)));
@@ -132,6 +134,8 @@ final class NodeHealth {
             voter.votersInLog()
                     .forEach(member -> status.addVoters(Voter.parse(member).id()));
             status.putAllBrokerConnections(voter.brokerConnections());
+            voter.halt().ifPresent(status::setHalt);
+            voter.divergedLogs().forEach(directory -> status.addDivergedLogs(directory.toString()));
         }
         broker().ifPresent(broker -> status.setCallbacksHung(broker.callbacksHung())
                 .setCallbacksDelayed(broker.callbacksDelayed())
@@ -191,8 +195,11 @@ final class NodeHealth {
         return Optional.ofNullable(removal).filter(BrokerRemoval::check).map(BrokerRemoval::notice);
     }
 
+    /** A restart would not help a voter whose files are gone, and would lose what it has in memory. */
     private Optional<String> storageProblem() {
         return Files.isWritable(storage.path())
+                        || (voter != null
+                                && voter.halt().filter(VoterHalt::getFilesLost).isPresent())
                 ? Optional.empty()
                 : Optional.of("directory " + storage.path() + " is not writable");
     }

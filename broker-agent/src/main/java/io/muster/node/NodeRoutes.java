@@ -62,7 +62,7 @@ final class NodeRoutes implements RouteSource, AutoCloseable {
         if (firstOffset == 0) {
             firstOffset = known;
         }
-        if ((own == null || own.nextOffset() < known) && board.routes().offset() < Math.max(1, firstOffset)) {
+        if ((own == null || node.get().isLaterThan(own)) && board.routes().offset() < Math.max(1, firstOffset)) {
             awaitFirst(catchUp());
         }
         return own == null ? board.routes() : board.newest(own);
@@ -74,7 +74,7 @@ final class NodeRoutes implements RouteSource, AutoCloseable {
         if (own == null || own == shown.get()) {
             return own;
         }
-        return shown.accumulateAndGet(own, (last, next) -> next.nextOffset() > last.nextOffset() ? next : last);
+        return shown.accumulateAndGet(own, (last, next) -> next.isLaterThan(last) ? next : last);
     }
 
     private void awaitFirst(long untilNs) {

@@ -27,6 +27,11 @@ class NewestRevocationsTest {
         }
 
         @Override
+        public void reload(String because) {
+            reopen(because);
+        }
+
+        @Override
         public void reopen(String because) {}
 
         @Override

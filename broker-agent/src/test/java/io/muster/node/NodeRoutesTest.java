@@ -38,6 +38,11 @@ class NodeRoutesTest {
             }
 
             @Override
+            public void reload(String because) {
+                reopen(because);
+            }
+
+            @Override
             public void reopen(String because) {
                 reopened.add(because);
                 CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS).execute(() -> listener.replaced(current));

@@ -83,6 +83,19 @@ final class AutoJoin implements AutoCloseable {
         }
     }
 
+    /** Whether a strict read succeeds, which takes a commit. */
+    boolean commits() {
+        try {
+            var _ = new ControllerCall(cluster, ASK)
+                    .ask(admin -> admin.describeQuorum(
+                            DescribeQuorumRequest.newBuilder().setStrict(true).build()));
+            return true;
+        } catch (MusterException e) {
+            LOG.debug("The controller did not answer a strict read", e);
+            return false;
+        }
+    }
+
     private boolean ownSeatResponds() {
         return voters().stream().anyMatch(voter -> voter.getNodeId() == config.nodeId() && !isSilent(voter));
     }

@@ -4,6 +4,7 @@ import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.log.Leadership;
 import io.muster.metadata.log.LogListener;
+import io.muster.rpc.v1.VoterHalt;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
@@ -52,6 +53,16 @@ final class LogListeners implements LogListener {
     @Override
     public void onLeaderKnown(Leadership leadership) {
         listeners.forEach(l -> l.onLeaderKnown(leadership));
+    }
+
+    @Override
+    public void onHalted(VoterHalt halt) {
+        listeners.forEach(l -> l.onHalted(halt));
+    }
+
+    @Override
+    public void onCleared() {
+        listeners.forEach(LogListener::onCleared);
     }
 
     @Override

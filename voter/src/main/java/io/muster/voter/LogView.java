@@ -27,6 +27,11 @@ final class LogView {
         isLoaded = true;
     }
 
+    /** The voter has diverged, and will start again with a blank log. */
+    void hide() {
+        isLoaded = false;
+    }
+
     boolean isLoaded() {
         return isLoaded;
     }

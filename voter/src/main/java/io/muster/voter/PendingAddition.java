@@ -39,6 +39,9 @@ final class PendingAddition {
     void await(VoterSeat self) throws InterruptedException {
         isReplacing = isListed; // until it knows the voters
         for (long waitedMs = 0; !log.isMember(); waitedMs += POLL_MS) {
+            if (log.halt().isPresent()) {
+                return;
+            }
             if (waitedMs % (isReplacing ? ASK_TO_REPLACE_MS : ASK_MS) == 0) {
                 Optional<List<VoterSeat>> committed = admission.checkCanBeAdded();
                 committed.ifPresent(voters -> isReplacing = voters.stream().anyMatch(self::succeeds));

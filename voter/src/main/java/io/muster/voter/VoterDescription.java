@@ -10,6 +10,7 @@ import io.muster.quorum.admission.PeerLog;
 import io.muster.quorum.engine.RatisMetadataLog;
 import io.muster.rpc.v1.DescribeNodeReply;
 import io.muster.rpc.v1.DescribeNodeRequest;
+import io.muster.rpc.v1.VoterHalt;
 import io.muster.security.Caller;
 import io.muster.voter.peers.PeerDirectory;
 import java.util.List;
@@ -25,6 +26,7 @@ final class VoterDescription {
     private final PeerDirectory peers;
     private final QuotaUpdater quota;
     private final LeaseService leases;
+    private final Divergence divergence;
 
     VoterDescription(
             VoterPlace place,
@@ -34,7 +36,9 @@ final class VoterDescription {
             PendingAddition addition,
             PeerDirectory peers,
             QuotaUpdater quota,
-            LeaseService leases) {
+            LeaseService leases,
+            Divergence divergence) {
+        this.divergence = divergence;
         this.storage = place.storage();
         this.quorumEndpoint = place.config().quorumEndpoint().toString();
         this.log = log;
@@ -58,6 +62,7 @@ final class VoterDescription {
                 .putAllVoterHeaps(quota.heaps())
                 .putAllVoterListeners(peers.endpoints())
                 .setQuorumEndpoint(quorumEndpoint);
+        divergence.answer(request, reply);
         if (request.getWantsLeaseSilence()) {
             reply.putAllLeaseSilenceMs(leases.silenceMs());
         }
@@ -86,13 +91,21 @@ final class VoterDescription {
             }
             // the answer counts as a promise, so it is on this disk before it is sent
             exchange.admission()
-                    .answer(own, claim, request.getTakesPart(), log::acknowledgedBy)
+                    .answer(
+                            own,
+                            claim,
+                            request.getTakesPart() && !reply.getHalt().getFilesLost(),
+                            log::acknowledgedBy)
                     .map(VoterClaims::toWire)
                     .ifPresent(reply::setSeen);
         }
     }
 
     private String waits() {
-        return addition.isWaiting() ? addition.reason() : exchange.admission().waits();
+        return log.halt()
+                .map(VoterHalt::getReason)
+                .orElseGet(() -> addition.isWaiting()
+                        ? addition.reason()
+                        : exchange.admission().waits());
     }
 }

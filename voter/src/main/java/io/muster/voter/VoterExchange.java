@@ -42,7 +42,8 @@ final class VoterExchange implements AutoCloseable {
             VoterAddresses addresses,
             GenerationWatch generations,
             QuotaUpdater quota,
-            ExitingVoter exit) {}
+            ExitingVoter exit,
+            Divergence divergence) {}
 
     private final StorageDirectory storage;
     private final HostPort listener;
@@ -103,6 +104,13 @@ final class VoterExchange implements AutoCloseable {
         return facts.build();
     }
 
+    /** Moves the log of a voter that has diverged aside, and returns its new Raft id. */
+    String rejoin() {
+        String raftId = admission.rejoin();
+        settledFacts = null;
+        return raftId;
+    }
+
     /** Shows this voter's position regularly, until the executor shuts down. */
     void start(ScheduledExecutorService executor) {
         showEvery(SHOW_MS, executor);
@@ -128,6 +136,10 @@ final class VoterExchange implements AutoCloseable {
 
     /** Tells the other voters the position of this voter's log, and notes what they know of it. */
     private void show() {
+        log.checkFiles();
+        if (log.halt().isPresent()) {
+            return; // its files no longer say what it has
+        }
         try {
             var unused = diskFacts(); // cached here, so that an I/O thread need not read it from disk
             admission.show(log.reached()).ifPresent(stop -> onFailure.accept(String.valueOf(stop.getMessage()), stop));
@@ -139,7 +151,9 @@ final class VoterExchange implements AutoCloseable {
     /** Call it after the log has closed. */
     @Override
     public void close() {
-        showLast();
+        if (log.halt().isEmpty()) {
+            showLast();
+        }
         peerLogs.close();
     }
 
@@ -157,10 +171,12 @@ final class VoterExchange implements AutoCloseable {
     private final class Asker implements PeerLogs.Asker {
         @Override
         public DescribeNodeRequest question(VoterClaim own, boolean takesPart) {
-            return VoterClaims.question(own, takesPart, storage.generation()).toBuilder()
-                    .setAdvertisedListener(listener.toString())
-                    .putAllVoterHeaps(learners.quota().heaps())
-                    .build();
+            DescribeNodeRequest.Builder question =
+                    VoterClaims.question(own, takesPart, storage.generation()).toBuilder()
+                            .setAdvertisedListener(listener.toString())
+                            .putAllVoterHeaps(learners.quota().heaps());
+            learners.divergence().ask(question);
+            return question.build();
         }
 
         @Override
@@ -182,6 +198,7 @@ final class VoterExchange implements AutoCloseable {
                             && node.getRolesList().contains(Role.CONTROLLER.word())
                             && !VoterClaims.answer(node).log().differsFrom(own.getStoredLogId()));
             peer.ifPresent(node -> learners.peers().onReply(server, node));
+            peer.ifPresent(learners.divergence()::onReply);
             // Until it is admitted, a blank node may only have a copy of that voter's config.
             learners.addresses()
                     .report(

@@ -6,6 +6,7 @@ import io.muster.metadata.image.MetadataImage;
 import io.muster.node.voter.VoterRole;
 import io.muster.quorum.admission.VoterAdmission;
 import io.muster.quorum.engine.RatisMetadataLog;
+import io.muster.rpc.v1.VoterHalt;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,9 @@ final class VoterHealth {
     }
 
     Optional<String> startProblem() {
+        if (log.halt().isPresent()) {
+            return log.halt().filter(halt -> !halt.getFilesLost()).map(VoterHalt::getReason);
+        }
         if (addition.isReplacing()) {
             return Optional.of(addition.reason());
         }

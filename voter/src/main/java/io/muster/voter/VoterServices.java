@@ -12,6 +12,7 @@ import io.muster.controller.rpc.feed.FeedService;
 import io.muster.controller.rpc.session.LeaseService;
 import io.muster.controller.rpc.session.SessionService;
 import io.muster.controller.runtime.ControllerRuntime;
+import io.muster.metadata.log.LogHistory;
 import io.muster.node.voter.VoterPlace;
 import io.muster.quorum.engine.RatisMetadataLog;
 import io.muster.rpc.v1.TimelineSample;
@@ -70,6 +71,10 @@ final class VoterServices implements AutoCloseable {
                 new SessionService(controller, System::nanoTime, generations::onRegister),
                 status,
                 MalformedRequests.refusedBefore(admin));
+    }
+
+    LogHistory history() {
+        return ring.history();
     }
 
     LeaseService leases() {

@@ -103,6 +103,7 @@ final class ControllerMessages {
             leaseRequests.start(answer.getBrokerEpoch(), answer.getLogId(), nowNs);
         }
         controller.registered(answer, nowNs);
+        feed.registered(answer);
         steps.registered(answer);
         waitForReleases(answer.getReleaseTimeoutMs());
         heartbeats.repeatAll();

@@ -38,6 +38,9 @@ final class OwnBroker {
     private boolean isApplicationReady = true;
     private String unhealthyReason = "";
 
+    /** A lost history may have had higher leader epochs for this broker's partitions. A fence gives them new ones. */
+    private boolean awaitsFence;
+
     OwnBroker(
             int me,
             FeedIntake feed,
@@ -72,8 +75,13 @@ final class OwnBroker {
         }
     }
 
+    /** The image may have batches that the quorum has lost. */
+    void diverged() {
+        awaitsFence = true;
+    }
+
     String unhealthyReason() {
-        return unhealthyReason;
+        return awaitsFence ? "its metadata had changes that the quorum has lost" : unhealthyReason;
     }
 
     void applicationReady(boolean ready) {
@@ -108,9 +116,11 @@ final class OwnBroker {
 
     Standing standing() {
         Broker self = inImage();
+        awaitsFence &= self == null || !self.isFenced();
         boolean unfenced = self != null && self.isUnfenced();
         boolean mayLead = self != null && !self.isFenced();
-        boolean awaitsUnfencing = !unfenced && isApplicationReady && unhealthyReason.isEmpty();
+        boolean awaitsUnfencing =
+                !unfenced && isApplicationReady && unhealthyReason().isEmpty();
         return new Standing(
                 leases.tenure(),
                 self != null,

@@ -169,6 +169,11 @@ final class Inbox implements SessionClient.Events, FeedListener {
         addFeedStep((core, nowNs) -> batches.forEach(batch -> core.applied(batch, nowNs)));
     }
 
+    @Override
+    public void diverged() {
+        addFeedStep(AgentCore::feedDiverged);
+    }
+
     private void addFeedStep(Input step) {
         if (closed) {
             return;

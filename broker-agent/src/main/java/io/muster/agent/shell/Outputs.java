@@ -91,6 +91,11 @@ record Outputs(
     }
 
     @Override
+    public void reloadFeed(String because) {
+        feed.reload(because);
+    }
+
+    @Override
     public void reopenFeed(String because) {
         if (!inbox.hasFeedSteps()) { // otherwise the agent is behind, not the feed
             feed.reopen(because);

@@ -8,8 +8,10 @@ import io.muster.rpc.v1.ConnectionPath;
 import io.muster.rpc.v1.DescribeNodeReply;
 import io.muster.rpc.v1.DescribeNodeRequest;
 import io.muster.rpc.v1.TimelineSample;
+import io.muster.rpc.v1.VoterHalt;
 import io.muster.shaded.io.grpc.netty.InternalProtocolNegotiator.ProtocolNegotiator;
 import io.muster.shaded.io.grpc.netty.NettyServerBuilder;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -64,6 +66,12 @@ public interface VoterRole extends AutoCloseable {
 
     /** Why the metadata log is not loaded; empty once it is. */
     Optional<String> startProblem();
+
+    /** Why this voter has left the quorum, although it runs. Checks its files first. */
+    Optional<VoterHalt> halt();
+
+    /** The directories with former logs of this voter whose history differed from the quorum's. Reads the disk. */
+    List<Path> divergedLogs();
 
     /** Set while no leader is known. */
     Optional<String> leaderProblem();

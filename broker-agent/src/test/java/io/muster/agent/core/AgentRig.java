@@ -58,6 +58,7 @@ final class AgentRig implements AgentOutputs, AgentListener {
 
     final List<OwnershipHandle> changed = new ArrayList<>();
     final List<String> reopened = new ArrayList<>();
+    final List<String> reloaded = new ArrayList<>();
     final List<String> feedSwitches = new ArrayList<>();
     final List<LeaseRequest> leaseRequests = new ArrayList<>();
     final List<String> states = new ArrayList<>();
@@ -192,6 +193,11 @@ final class AgentRig implements AgentOutputs, AgentListener {
     @Override
     public void switchFeed(String endpoint) {
         feedSwitches.add(endpoint);
+    }
+
+    @Override
+    public void reloadFeed(String because) {
+        reloaded.add(because);
     }
 
     @Override

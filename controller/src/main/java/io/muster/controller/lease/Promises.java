@@ -309,7 +309,10 @@ public final class Promises {
         if (last == null || !last.image().leases().areRenewedByMajority()) {
             listeningSinceNs = nowNs;
         }
-        if (last == null || !last.image().leases().areRenewedByMajority() || last.transitions() != view.transitions()) {
+        if (last == null
+                || !last.image().leases().areRenewedByMajority()
+                || last.transitions() != view.transitions()
+                || !last.raftId().equals(view.raftId())) {
             assumedEndNs = nowNs + Math.max(assumedEndNs - nowNs, image.longestSessionTimeoutMs() * MS);
         }
         LeasePromise.Builder answer = LeasePromise.newBuilder()

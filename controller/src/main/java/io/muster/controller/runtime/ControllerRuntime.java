@@ -47,6 +47,7 @@ import io.muster.metadata.log.MetadataLog;
 import io.muster.metadata.log.VoterSeat;
 import io.muster.rpc.v1.ControllerNotice;
 import io.muster.rpc.v1.ElectLeaderRequest;
+import io.muster.rpc.v1.EpochStart;
 import io.muster.rpc.v1.PromiseReport;
 import io.muster.rpc.v1.ReplicaPosition;
 import java.util.List;
@@ -60,6 +61,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -97,6 +99,7 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
     private volatile RaiseCheck raiseCheck = () -> CompletableFuture.completedStage(Optional.empty());
     private volatile MetadataQuota quota = MetadataQuota.UNLIMITED;
     private volatile long epoch;
+    private volatile EpochStart epochStart = EpochStart.getDefaultInstance();
     private volatile boolean isSuperseded;
     private volatile ObservedStatus observed;
 
@@ -239,6 +242,11 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
     }
 
     @Override
+    public EpochStart epochStart() {
+        return epochStart;
+    }
+
+    @Override
     public int controllerId() {
         return leadership.leaderId();
     }
@@ -333,6 +341,14 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
     /** See {@link Appends#commitWaitNs}. */
     public long commitWaitNs(long nowNs) {
         return appends.commitWaitNs(nowNs);
+    }
+
+    /** The node ids of the voters that answer, but apply no batch or take no entry although they are behind. */
+    public List<Integer> stalledVoters(long nowNs) {
+        return Stream.concat(liveness.stalledVoters(nowNs).stream(), log.votersTakingNoEntries().stream())
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     /** The node ids of the voters that have responded over Raft long after their last lease report, in order. */
@@ -503,6 +519,11 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
                 image,
                 nowNs);
         strictReads.start(newEpoch, nowNs);
+        epochStart = EpochStart.newBuilder()
+                .setEpoch(newEpoch)
+                .setOffset(image.nextOffset())
+                .setPreviousEpoch(image.controllerEpoch())
+                .build();
         epoch = newEpoch;
         environment.loop().execute(() -> loop.onLeading(newEpoch, image, nowNs));
         watchers.announce();

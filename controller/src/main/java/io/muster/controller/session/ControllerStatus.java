@@ -1,6 +1,7 @@
 package io.muster.controller.session;
 
 import io.muster.metadata.image.MetadataImage;
+import io.muster.rpc.v1.EpochStart;
 
 /** Who is the controller, as this voter knows it. Thread-safe. */
 public interface ControllerStatus {
@@ -9,6 +10,9 @@ public interface ControllerStatus {
 
     /** The epoch in which this voter is the controller; 0 when it is not. */
     long epoch();
+
+    /** Where this voter's last epoch as the controller began. */
+    EpochStart epochStart();
 
     /** The node id of the controller, as far as it is known; otherwise -1. */
     int controllerId();

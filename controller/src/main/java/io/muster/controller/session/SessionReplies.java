@@ -44,6 +44,7 @@ final class SessionReplies {
                         .setProtocol(PeerVersion.PROTOCOL)
                         .setLogId(context.image().logId())
                         .setControllerEpoch(context.controller().epoch())
+                        .setEpochStart(context.controller().epochStart())
                         .setHeartbeatIntervalMs(settings.heartbeatIntervalMs())
                         .addAllLeaderlessResources(leaderlessResources())
                         .setLeaseMs(settings.leaseMs())

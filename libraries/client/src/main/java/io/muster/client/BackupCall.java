@@ -20,7 +20,10 @@ import java.util.function.Supplier;
 
 /** Saves the state of the cluster as a snapshot file. It reads the controller's feed, as a broker does, so the cluster does not pause. */
 final class BackupCall {
-    private static final FeedListener NOBODY = new FeedListener() {
+    static final WatchRequest WATCH =
+            WatchRequest.newBuilder().setWatcher("a backup").setBackup(true).build();
+
+    static final FeedListener NOBODY = new FeedListener() {
         @Override
         public void replaced(MetadataImage image) {}
 
@@ -30,7 +33,10 @@ final class BackupCall {
 
     private final Supplier<ControllerCall> calls;
 
-    BackupCall(Supplier<ControllerCall> calls) {
+    private final VoterMemories memories;
+
+    BackupCall(Supplier<ControllerCall> calls, VoterMemories memories) {
+        this.memories = memories;
         this.calls = calls;
     }
 
@@ -40,6 +46,24 @@ final class BackupCall {
             throw new MusterException(
                     ErrorCode.ALREADY_EXISTS, file + " exists and was left unchanged; choose another name.");
         }
+        MetadataImage image;
+        try {
+            image = ofController();
+        } catch (MusterException noController) {
+            image = memories.newest().orElseThrow(() -> noController);
+        }
+        try {
+            SnapshotFile.write(image, file.toAbsolutePath());
+        } catch (IOException e) {
+            throw new MusterException(
+                    ErrorCode.FAILED_PRECONDITION,
+                    file + " cannot be written (" + e + "); check that its directory exists and has free space.",
+                    e);
+        }
+        return image.nextOffset();
+    }
+
+    private MetadataImage ofController() {
         // With proof that the controller still leads: every change that was acknowledged before is below this offset.
         long acknowledged = calls.get()
                 .ask(stub -> stub.describeQuorum(
@@ -49,25 +73,12 @@ final class BackupCall {
         follower.begin("the controller");
         calls.get()
                 .<WatchReply>streamWhile(
-                        (stub, pieces) -> FeedServiceGrpc.newStub(stub.getChannel())
-                                .watch(
-                                        WatchRequest.newBuilder()
-                                                .setWatcher("a backup")
-                                                .setBackup(true)
-                                                .build(),
-                                        pieces),
+                        (stub, pieces) ->
+                                FeedServiceGrpc.newStub(stub.getChannel()).watch(WATCH, pieces),
                         piece -> {
                             follower.take(piece);
                             return follower.image().nextOffset() < acknowledged;
                         });
-        try {
-            SnapshotFile.write(follower.image(), file.toAbsolutePath());
-        } catch (IOException e) {
-            throw new MusterException(
-                    ErrorCode.FAILED_PRECONDITION,
-                    file + " cannot be written (" + e + "); check that its directory exists and has free space.",
-                    e);
-        }
-        return follower.image().nextOffset();
+        return follower.image();
     }
 }

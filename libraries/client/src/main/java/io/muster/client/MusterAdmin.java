@@ -115,10 +115,12 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
 
     private final NodeSurvey survey;
     private final AdminCalls calls;
+    private final VoterMemories survivors;
 
     private MusterAdmin(KnownCluster cluster, Channels channels, Duration timeout) {
         this.survey = new NodeSurvey(cluster, channels, timeout);
         this.calls = new AdminCalls(cluster, timeout);
+        this.survivors = new VoterMemories(cluster, channels, timeout);
     }
 
     /**
@@ -569,7 +571,7 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
      * @return the number of batches that it holds
      */
     public CompletionStage<Long> backup(Path file) {
-        return calls.run(() -> new BackupCall(calls::call).save(file));
+        return calls.run(() -> new BackupCall(calls::call, survivors).save(file));
     }
 
     // ---- internals

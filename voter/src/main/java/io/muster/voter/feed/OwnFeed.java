@@ -6,6 +6,7 @@ import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.log.LogListener;
+import io.muster.rpc.v1.VoterHalt;
 import io.muster.task.Threads;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,6 +44,12 @@ public final class OwnFeed implements Feed, LogListener {
 
     private boolean loaded;
     private boolean hasController;
+
+    /** The own log has another history than the quorum, so nothing of it is passed on. */
+    private boolean isDistrusted;
+
+    /** The listener has yet to hear of that. */
+    private boolean owesNotice;
     /** Another voter, followed instead of the own log for now. */
     private @Nullable Feed other;
     /** The offset that the other voter has reached; {@link #UNHEARD} until it has answered. */
@@ -65,12 +72,13 @@ public final class OwnFeed implements Feed, LogListener {
     /** The own log has read what is on its disk. Earlier steps of it are old and were ignored. */
     public synchronized void loaded() {
         loaded = true;
+        isDistrusted = false;
         skipToNewest();
     }
 
     @Override
     public synchronized void onApplied(Applied applied, long term) {
-        if (!loaded) {
+        if (!loaded || isDistrusted) {
             return;
         }
         if (whole) {
@@ -86,8 +94,25 @@ public final class OwnFeed implements Feed, LogListener {
     @Override
     public synchronized void onImageReplaced(MetadataImage image) {
         if (loaded) {
+            isDistrusted = false; // the leader has replaced that history
             skipToNewest();
         }
+    }
+
+    @Override
+    public synchronized void onHalted(VoterHalt halt) {
+        if (!halt.getFilesLost()) {
+            owesNotice |= loaded && !isDistrusted;
+            loaded = false;
+            distrust();
+        }
+    }
+
+    private void distrust() {
+        isDistrusted = true;
+        waiting = new ArrayList<>();
+        whole = false;
+        notifyAll();
     }
 
     private void skipToNewest() {
@@ -127,6 +152,16 @@ public final class OwnFeed implements Feed, LogListener {
     }
 
     @Override
+    public synchronized void reload(String because) {
+        if (other != null) {
+            other.reload(because);
+        } else if (!closed) {
+            distrust();
+            followOther();
+        }
+    }
+
+    @Override
     public synchronized void switchTo(String endpoint) {
         if (other == null && !closed) {
             followOther();
@@ -150,6 +185,11 @@ public final class OwnFeed implements Feed, LogListener {
                 reached(batches.getLast().after().nextOffset());
                 listener.applied(batches);
             }
+
+            @Override
+            public void diverged() {
+                listener.diverged();
+            }
         });
         other = made;
         made.start();
@@ -164,6 +204,7 @@ public final class OwnFeed implements Feed, LogListener {
             awaitLoaded();
             while (true) {
                 step();
+                tellOfDivergence();
             }
         } catch (InterruptedException e) {
             LOG.debug("The feed from this voter's log is closed");
@@ -183,13 +224,34 @@ public final class OwnFeed implements Feed, LogListener {
         }
     }
 
+    /** The notice follows the last step of the own log, and precedes a whole image from another voter. */
+    private void tellOfDivergence() {
+        synchronized (this) {
+            if (!owesNotice) {
+                return;
+            }
+            owesNotice = false;
+        }
+        listener.diverged();
+        synchronized (this) {
+            if (other != null) {
+                other.reload("this node's voter has another history than the quorum");
+            } else if (!closed) {
+                followOther();
+            }
+        }
+    }
+
     /** Waits for the next steps or a new image, and passes them on. */
     private void step() throws InterruptedException {
         List<Applied> steps;
         boolean newest;
         synchronized (this) {
-            while (waiting.isEmpty() && !whole) {
+            while (waiting.isEmpty() && !whole && !owesNotice) {
                 wait();
+            }
+            if (owesNotice) {
+                return;
             }
             if (other != null && otherOffset != UNHEARD) {
                 if (own.get().nextOffset() < otherOffset) {

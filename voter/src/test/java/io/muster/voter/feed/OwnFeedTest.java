@@ -10,11 +10,13 @@ import io.muster.log.v1.ClusterRecord;
 import io.muster.log.v1.Record;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.rpc.v1.VoterHalt;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -37,6 +39,11 @@ class OwnFeedTest implements FeedListener {
         }
 
         @Override
+        public void reload(String because) {
+            reopen(because);
+        }
+
+        @Override
         public void reopen(String because) {}
 
         @Override
@@ -47,6 +54,7 @@ class OwnFeedTest implements FeedListener {
 
     private final List<MetadataImage> images = new CopyOnWriteArrayList<>();
     private final List<Other> others = new CopyOnWriteArrayList<>();
+    private final AtomicInteger notices = new AtomicInteger();
     private final Semaphore room = new Semaphore(1 << 20);
     private volatile MetadataImage log = MetadataImage.EMPTY;
     private final OwnFeed feed = new OwnFeed(
@@ -68,6 +76,11 @@ class OwnFeedTest implements FeedListener {
     public void applied(List<Applied> batches) {
         room.acquireUninterruptibly();
         batches.forEach(applied -> images.add(applied.after()));
+    }
+
+    @Override
+    public void diverged() {
+        notices.incrementAndGet();
     }
 
     @AfterEach
@@ -171,5 +184,43 @@ class OwnFeedTest implements FeedListener {
         others.get(0).listener.replaced(log);
         apply();
         await().until(() -> others.get(0).closed && isAtTheLogsImage());
+    }
+
+    private void followOwnLog() {
+        apply();
+        feed.loaded();
+        feed.start();
+        await().until(this::isAtTheLogsImage);
+    }
+
+    @Test
+    void itLeavesAVoterThatHasDivergedUntilThatHasANewLog() {
+        followOwnLog();
+
+        feed.onHalted(VoterHalt.getDefaultInstance());
+        await().until(() -> others.size() == 1);
+        assertThat(notices).hasValue(1);
+        apply();
+        others.getFirst().listener.replaced(next(MetadataImage.EMPTY).after());
+        assertThat(isAtTheLogsImage()).isFalse();
+
+        feed.loaded();
+        await().until(this::isAtTheLogsImage);
+        assertThat(others.getFirst().closed).isTrue();
+    }
+
+    @Test
+    void aListenerThatHasFoundTheDivergenceItselfIsNotToldAgain() {
+        followOwnLog();
+
+        feed.reload("it contradicts the controller");
+        apply();
+        feed.onHalted(VoterHalt.getDefaultInstance());
+        assertThat(isAtTheLogsImage()).isFalse();
+
+        feed.loaded();
+        await().until(this::isAtTheLogsImage);
+        assertThat(notices).hasValue(0);
+        assertThat(others).hasSize(1);
     }
 }

@@ -54,6 +54,9 @@ public interface AgentOutputs {
     /** The feed has stopped although the controller is ahead: follow another voter. */
     void reopenFeed(String because);
 
+    /** The image has batches that the log does not: deliver a whole one from another voter. */
+    void reloadFeed(String because);
+
     /** Follow the voter at {@code endpoint}, which reaches both this broker and the controller. */
     void switchFeed(String endpoint);
 

@@ -3,8 +3,11 @@ package io.muster.agent.core.session;
 import io.muster.agent.core.base.Nanos;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.Applied;
+import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
+import io.muster.rpc.v1.EpochStart;
+import io.muster.rpc.v1.Registered;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,7 +18,7 @@ public final class FeedIntake {
 
     /** What a batch is to the image that is already here. */
     public enum Step {
-        /** The image already contains it. */
+        /** The image already contains it, or waits to be replaced. */
         KNOWN,
         /** It is the next one. */
         NEXT,
@@ -31,9 +34,51 @@ public final class FeedIntake {
     /** This broker in the image. Cached, because every input of the agent needs it. */
     private @Nullable Broker self;
 
+    /** True while {@link #image} may have batches that the quorum has lost. */
+    private boolean hasDiverged;
+
+    private long controllersLogId;
+    private EpochStart epochStart = EpochStart.getDefaultInstance();
+
     public FeedIntake(int me, FeedWatch watch) {
         this.me = me;
         this.watch = watch;
+    }
+
+    /** A controller has registered this broker. */
+    public void registered(Registered answer) {
+        controllersLogId = answer.getLogId();
+        epochStart = answer.getEpochStart();
+    }
+
+    /** Whether {@code other} provably has another history than the last controller. An image that only lags does not. */
+    public boolean contradictsController(MetadataImage other) {
+        long offset = other.nextOffset();
+        if (epochStart.getEpoch() == 0
+                || offset == 0
+                || other.isOfOtherLog(controllersLogId)
+                || Generation.of(offset) != Generation.of(epochStart.getOffset())) {
+            return false;
+        }
+        return offset > epochStart.getOffset()
+                ? other.controllerEpoch() < epochStart.getEpoch()
+                : offset == epochStart.getOffset() && other.controllerEpoch() != epochStart.getPreviousEpoch();
+    }
+
+    /** The image counts for nothing from now on, and only a whole one replaces it, whatever its offset. */
+    public void diverged() {
+        if (!hasDiverged) {
+            LOG.error(
+                    "Broker {}: its metadata may have changes that the quorum has lost. It gives up its partitions, and reloads the metadata.",
+                    me);
+        }
+        hasDiverged = true;
+        self = null;
+        watch.forget();
+    }
+
+    public boolean hasDiverged() {
+        return hasDiverged;
     }
 
     /**
@@ -43,7 +88,7 @@ public final class FeedIntake {
      */
     public boolean replaced(MetadataImage loaded, long nowNs) {
         watch.progress(loaded.nextOffset(), nowNs);
-        if (loaded.nextOffset() < image.nextOffset()) {
+        if (loaded.nextOffset() < image.nextOffset() && !hasDiverged) {
             LOG.debug(
                     "Broker {}: ignored an image at offset {} from the feed; the local image is newer, at offset {}",
                     me,
@@ -57,6 +102,9 @@ public final class FeedIntake {
 
     /** The feed has applied a batch. */
     public Step applied(Applied applied, long nowNs) {
+        if (hasDiverged) {
+            return Step.KNOWN;
+        }
         MetadataImage after = applied.after();
         watch.progress(after.nextOffset(), nowNs);
         if (after.nextOffset() <= image.nextOffset()) {
@@ -68,6 +116,7 @@ public final class FeedIntake {
     }
 
     private void take(MetadataImage newest) {
+        hasDiverged = false;
         image = newest;
         self = newest.broker(me).orElse(null);
     }

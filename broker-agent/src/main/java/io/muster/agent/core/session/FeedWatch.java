@@ -29,6 +29,13 @@ public final class FeedWatch {
         }
     }
 
+    /** The offsets that are known may be those of a history that the quorum has lost. */
+    void forget() {
+        appliedOffset = 0;
+        committedOffset = 0;
+        deadlineNs = Nanos.NEVER;
+    }
+
     /** The feed has delivered everything below {@code offset}. */
     void progress(long offset, long nowNs) {
         appliedOffset = Math.max(appliedOffset, offset);

@@ -51,7 +51,7 @@ final class ClusterQueries {
         OptionalLong ageMs =
                 request.getAllowRecentConfirmation() ? controller.confirmationAgeMs() : OptionalLong.empty();
         reads.read(request.getStrict() && ageMs.isEmpty(), reply, image -> {
-            List<Integer> stalled = controller.liveness().stalledVoters(nanoClock.getAsLong());
+            List<Integer> stalled = controller.stalledVoters(nanoClock.getAsLong());
             DescribeQuorumReply.Builder quorum =
                     View.quorum(image, controller.log().replication(), stalled).toBuilder();
             ageMs.ifPresent(quorum::setConfirmationAgeMs);

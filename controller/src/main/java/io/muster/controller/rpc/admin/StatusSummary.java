@@ -143,7 +143,7 @@ public final class StatusSummary implements LogListener {
     private void addNodes(Observation observation, ClusterStatus.Builder status) {
         MetadataImage image = observation.image();
         ReplicationStatus replication = controller.log().replication();
-        List<Integer> stalled = controller.liveness().stalledVoters(nanoClock.getAsLong());
+        List<Integer> stalled = controller.stalledVoters(nanoClock.getAsLong());
         Set<Integer> voters = new HashSet<>();
         for (VoterStatus voter : replication.voters()) {
             voters.add(voter.nodeId());

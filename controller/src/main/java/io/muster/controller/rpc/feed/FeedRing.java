@@ -5,8 +5,10 @@ import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.MetadataSize;
 import io.muster.metadata.image.excerpt.ExcerptTracker;
+import io.muster.metadata.log.LogHistory;
 import io.muster.metadata.log.LogListener;
 import io.muster.metadata.log.MetadataLog;
+import io.muster.rpc.v1.VoterHalt;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -31,6 +33,8 @@ public final class FeedRing implements LogListener {
     private final MetadataLog log;
     private final long maxBytes;
     private final ExcerptTracker excerpts;
+    private final LogHistory history = new LogHistory();
+    private volatile boolean hasDiverged;
     private @Nullable Batch[] slots = new @Nullable Batch[FEWEST_SLOTS];
     /** Batches of [first, next) are held, each at offset modulo length. */
     private long first;
@@ -54,6 +58,7 @@ public final class FeedRing implements LogListener {
 
     @Override
     public void onApplied(Applied applied, long term) {
+        history.onApplied(applied, term); // first, so that it covers all that a watcher can get
         synchronized (this) {
             if (!started || applied.offset() != next) {
                 clear(applied.offset());
@@ -78,12 +83,35 @@ public final class FeedRing implements LogListener {
 
     @Override
     public void onImageReplaced(MetadataImage image) {
+        history.onImageReplaced(image);
         synchronized (this) {
             clear(image.nextOffset());
             announced = image;
         }
         excerpts.replaced(image);
         onNews.run();
+    }
+
+    @Override
+    public void onHalted(VoterHalt halt) {
+        hasDiverged = !halt.getFilesLost();
+        onNews.run();
+    }
+
+    @Override
+    public void onCleared() {
+        onImageReplaced(MetadataImage.EMPTY);
+        hasDiverged = false;
+    }
+
+    /** True while the batches here are not those of the quorum. */
+    boolean hasDiverged() {
+        return hasDiverged;
+    }
+
+    /** What this voter has applied. */
+    public LogHistory history() {
+        return history;
     }
 
     private void clear(long offset) {

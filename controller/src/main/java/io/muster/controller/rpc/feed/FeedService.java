@@ -85,6 +85,9 @@ public final class FeedService extends FeedServiceGrpc.FeedServiceImplBase imple
                         ring.excerpts()::brokerCount,
                         nanoClock)
                 : new LogWatcher(name, request.getFromOffset(), format, ring, call, snapshots, backlog, nanoClock);
+        if (request.hasMark()) {
+            watcher.resumes(request.getMark(), ring.history());
+        }
         call.setOnReadyHandler(() -> run(watcher::drain));
         call.setOnCancelHandler(() -> run(() -> {
             watcher.gone();
@@ -92,7 +95,13 @@ public final class FeedService extends FeedServiceGrpc.FeedServiceImplBase imple
         }));
         watchers.add(watcher);
         LOG.debug("{} is watching from offset {}.", name, request.getFromOffset());
-        run(watcher::start);
+        run(() -> {
+            if (ring.hasDiverged()) { // since the check
+                watcher.endDiverged();
+            } else {
+                watcher.start();
+            }
+        });
     }
 
     private void check(WatchRequest request) {
@@ -106,6 +115,9 @@ public final class FeedService extends FeedServiceGrpc.FeedServiceImplBase imple
             throw new MusterException(
                     ErrorCode.INVALID_ARGUMENT,
                     "from_offset is " + request.getFromOffset() + "; it must be 0 or more.");
+        }
+        if (ring.hasDiverged()) {
+            throw new MusterException(ErrorCode.UNAVAILABLE, "This voter has left the quorum; use another voter.");
         }
         if (watchers.size() >= MAX_WATCHERS) {
             throw new MusterException(
@@ -130,7 +142,7 @@ public final class FeedService extends FeedServiceGrpc.FeedServiceImplBase imple
     }
 
     private void drainAll() {
-        watchers.forEach(Watcher::drain);
+        watchers.forEach(ring.hasDiverged() ? Watcher::endDiverged : Watcher::drain);
         if (!comesBack && watchers.stream().anyMatch(Watcher::waitsForMore)) {
             comesBack = true;
             var unused = pump.schedule(

@@ -5,6 +5,8 @@ import io.muster.controller.rpc.ErrorMapper;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.logging.SafeLogger;
+import io.muster.metadata.log.LogHistory;
+import io.muster.rpc.v1.LogMark;
 import io.muster.rpc.v1.WatchReply;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -26,12 +28,53 @@ public abstract class Watcher {
     private boolean ended;
     private @Nullable Long busySinceNs;
 
+    /** Until this voter has reached the image with which the watcher came. */
+    private @Nullable Resumed resumed;
+
+    private record Resumed(LogMark mark, LogHistory history) {}
+
     /** @param name as its client says it, for the log */
     Watcher(String name, ServerCallStreamObserver<WatchReply> call, Backlog backlog, LongSupplier nanoClock) {
         this.name = name;
         this.call = call;
         this.backlog = backlog;
         this.nanoClock = nanoClock;
+    }
+
+    /** The watcher has an image already. Call it before {@link #start}. */
+    final void resumes(LogMark mark, LogHistory history) {
+        resumed = new Resumed(mark, history);
+    }
+
+    /** Ends the watch if its image has another history. Of two histories, the one with the later epoch is that of the quorum. */
+    private void compareHistory() {
+        Resumed from = resumed;
+        if (from == null) {
+            return;
+        }
+        switch (from.history().compare(from.mark())) {
+            case AHEAD -> {}
+            case SAME, UNKNOWN -> resumed = null;
+            case DIFFERENT -> {
+                if (from.history().mark().getControllerEpoch() > from.mark().getControllerEpoch()) {
+                    endDiverged();
+                } else {
+                    end(new MusterException(
+                            ErrorCode.UNAVAILABLE,
+                            "This voter has another history than the watcher; use another voter."));
+                }
+            }
+        }
+    }
+
+    /** Tells the watcher to discard its image. */
+    final void endDiverged() {
+        if (!ended) {
+            LOG.warn("{} may have changes that the quorum has lost, and must reload its metadata", name);
+            gone();
+            call.onNext(WatchReply.newBuilder().setDiverged(true).build());
+            call.onCompleted();
+        }
     }
 
     /** Sends the first messages. */
@@ -71,6 +114,7 @@ public abstract class Watcher {
     }
 
     private void sendAll() {
+        compareHistory();
         while (!ended && call.isReady()) {
             if (busySinceNs != null) {
                 busySinceNs = null;
@@ -86,6 +130,10 @@ public abstract class Watcher {
     }
 
     final void hand(WatchReply reply, int bytes) {
+        compareHistory();
+        if (ended) {
+            return;
+        }
         call.onNext(reply);
         if (!call.isReady()) {
             if (busySinceNs == null) {

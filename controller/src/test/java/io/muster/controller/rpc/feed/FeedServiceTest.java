@@ -18,13 +18,16 @@ import io.muster.controller.rpc.LocalVoter;
 import io.muster.log.v1.Batch;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.log.LogHistory;
 import io.muster.metadata.record.LogCodec;
 import io.muster.metadata.snapshot.SnapshotStream;
 import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.FeedServiceGrpc;
+import io.muster.rpc.v1.LogMark;
 import io.muster.rpc.v1.WatchReply;
 import io.muster.rpc.v1.WatchRequest;
 import java.io.IOException;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -74,6 +77,48 @@ class FeedServiceTest {
                 .isInstanceOf(StatusRuntimeException.class)
                 .hasMessageContainingAll("INVALID_ARGUMENT", "watcher", "\\n");
         assertThat(voter.feed.watchers()).isZero();
+    }
+
+    private Iterator<WatchReply> resume(long offset, long epoch) {
+        LogMark mark = LogHistory.markOf(voter.rig.log.image()).toBuilder()
+                .setNextOffset(offset)
+                .setControllerEpoch(epoch)
+                .build();
+        return FeedServiceGrpc.newBlockingStub(voter.channel)
+                .watch(WatchRequest.newBuilder()
+                        .setMaxFormatLevel(LogCodec.NEWEST_LEVEL)
+                        .setFromOffset(offset)
+                        .setMark(mark)
+                        .build());
+    }
+
+    @Test
+    void aVoterContinuesOnlyAHistoryThatItShares() {
+        MetadataImage image = voter.rig.log.image();
+        long epoch = image.controllerEpoch();
+
+        assertThat(resume(image.nextOffset() - 1, epoch).next().getBatches().getBatchesCount())
+                .isOne();
+
+        Iterator<WatchReply> lost = resume(image.nextOffset() + 3, epoch - 1);
+        assertThat(lost.next().getDiverged()).isTrue();
+        assertThat(lost.hasNext()).isFalse();
+
+        assertThatThrownBy(resume(image.nextOffset(), epoch + 1)::next)
+                .as("this voter is the one that has diverged")
+                .hasMessageContainingAll("UNAVAILABLE", "another history");
+    }
+
+    @Test
+    void aWatcherThatIsAheadIsComparedWhenTheVoterHasCaughtUp() {
+        MetadataImage image = voter.rig.log.image();
+        Iterator<WatchReply> ahead = resume(image.nextOffset() + 1, image.controllerEpoch() + 1);
+        assertThat(ahead.next().getBatches().getBatchesCount()).isZero();
+
+        create("a");
+        create("b");
+
+        assertThatThrownBy(ahead::next).hasMessageContaining("another history");
     }
 
     @Test

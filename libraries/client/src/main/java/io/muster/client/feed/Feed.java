@@ -11,6 +11,9 @@ public interface Feed extends AutoCloseable {
      */
     void reopen(String because);
 
+    /** What was delivered is not the quorum's history: discards it, and starts again at another source. */
+    void reload(String because);
+
     /** The current source may be unreachable: follows the voter at {@code endpoint}, "host:port", from now on. */
     default void switchTo(String endpoint) {}
 

@@ -9,6 +9,7 @@ import io.muster.client.transport.StreamFailure;
 import io.muster.error.MusterException;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.InvariantViolation;
+import io.muster.metadata.log.LogHistory;
 import io.muster.metadata.record.LogCodec;
 import io.muster.rpc.v1.FeedServiceGrpc;
 import io.muster.rpc.v1.WatchReply;
@@ -80,6 +81,14 @@ public final class FeedClient implements Feed {
             if (following == null || System.nanoTime() - following.heardNs >= HEARD_LATELY_NS) {
                 lost(following, because);
             }
+        });
+    }
+
+    @Override
+    public void reload(String because) {
+        execute(() -> {
+            follower.forget();
+            lost(current, because, RETRY_MS.max()); // the next voter may have the same history
         });
     }
 
@@ -244,6 +253,7 @@ public final class FeedClient implements Feed {
                                 request.toBuilder()
                                         .setClusterId(follower.clusterId())
                                         .setFromOffset(follower.begin(endpoint))
+                                        .setMark(LogHistory.markOf(follower.image()))
                                         .build(),
                                 this);
             } catch (RuntimeException | Error e) { // the feed must be retried after any error
@@ -273,6 +283,14 @@ public final class FeedClient implements Feed {
             }
             try {
                 take(reply);
+                if (reply.getDiverged()) {
+                    LOG.warn(
+                            "The metadata of {} may have changes that the quorum has lost, according to {}; reloading it",
+                            request.getWatcher(),
+                            endpoint);
+                    lost(this, endpoint + " has another history");
+                    return;
+                }
                 works(endpoint);
                 ClientCallStreamObserver<WatchRequest> open = call;
                 if (open != null && current == this) {

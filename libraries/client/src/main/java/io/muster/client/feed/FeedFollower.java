@@ -73,6 +73,10 @@ public final class FeedFollower {
             case SNAPSHOT -> piece(step.getSnapshot());
             case BATCHES -> batches(step.getBatches());
             case EXCERPT -> take(step.getExcerpt());
+            case DIVERGED -> {
+                forget();
+                listener.diverged();
+            }
             case STEP_NOT_SET -> {} // a message of a later version; ignored
         }
     }

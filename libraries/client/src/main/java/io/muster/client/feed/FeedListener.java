@@ -14,4 +14,7 @@ public interface FeedListener {
 
     /** Batches were applied, in order. */
     void applied(List<Applied> batches);
+
+    /** What was delivered may have batches that the quorum has lost. The feed starts again, possibly at a lower offset. */
+    default void diverged() {}
 }

@@ -20,6 +20,9 @@ public final class RouteBoard implements FeedListener, RouteSource, AutoCloseabl
     private final Set<ListenerThread> watches = new LinkedHashSet<>();
     private volatile MetadataImage image = MetadataImage.EMPTY;
     private volatile boolean closed;
+
+    /** The next batches do not continue {@link #image}. */
+    private boolean hasDiverged;
     /** Waiting on a monitor would pin a virtual thread, and on a shared latch each timeout scans all other waiters. */
     private final Set<Thread> waiting = ConcurrentHashMap.newKeySet();
 
@@ -35,7 +38,7 @@ public final class RouteBoard implements FeedListener, RouteSource, AutoCloseabl
     /** The routes of {@code other}, or these if they are newer. */
     public Routes newest(MetadataImage other) {
         MetadataImage own = image;
-        return new ImageRoutes(own.nextOffset() > other.nextOffset() ? own : other);
+        return new ImageRoutes(own.isLaterThan(other) ? own : other);
     }
 
     /** An offset of the routes that saved checkpoints do not advance. Routes with the same one differ in nothing but their offset. */
@@ -52,6 +55,7 @@ public final class RouteBoard implements FeedListener, RouteSource, AutoCloseabl
     public synchronized void replaced(MetadataImage newer) {
         if (isNewer(newer)) {
             image = newer;
+            hasDiverged = false;
             watches.forEach(watch -> watch.replaced(newer));
             signal();
         }
@@ -60,7 +64,7 @@ public final class RouteBoard implements FeedListener, RouteSource, AutoCloseabl
     @Override
     public synchronized void applied(List<Applied> batches) {
         MetadataImage newer = batches.getLast().after();
-        if (image.isOfOtherLog(newer.logId())) {
+        if (hasDiverged || image.isOfOtherLog(newer.logId())) {
             replaced(newer);
         } else if (isNewer(newer)) {
             image = newer;
@@ -69,9 +73,14 @@ public final class RouteBoard implements FeedListener, RouteSource, AutoCloseabl
         }
     }
 
+    @Override
+    public synchronized void diverged() {
+        hasDiverged = true;
+    }
+
     /** Another voter may be behind the one that was followed before. The offsets of two logs cannot be compared. */
     private boolean isNewer(MetadataImage other) {
-        return other.nextOffset() > image.nextOffset() || (other.nextOffset() > 0 && image.isOfOtherLog(other.logId()));
+        return other.isLaterThan(image) || (other.nextOffset() > 0 && image.isOfOtherLog(other.logId()));
     }
 
     @Override

@@ -98,7 +98,7 @@ public final class KnownCluster implements AutoCloseable {
     }
 
     /** All known nodes, in the order in which to ask them. */
-    List<HostPort> nodes() {
+    public List<HostPort> nodes() {
         return Stream.concat(bootstrap.stream(), recent.stream()).distinct().toList();
     }
 
@@ -114,7 +114,7 @@ public final class KnownCluster implements AutoCloseable {
     }
 
     /** False if a learned or stale address now leads to another cluster than the bootstrap nodes do. */
-    boolean isMember(HostPort node, DescribeNodeReply reply) {
+    public boolean isMember(HostPort node, DescribeNodeReply reply) {
         if (bootstrap.contains(node) && (clusterId.isEmpty() || !HostLookup.isStale(node.host()))) {
             clusterId = reply.getClusterId();
             return true;

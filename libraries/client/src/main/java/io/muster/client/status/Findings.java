@@ -57,6 +57,9 @@ public final class Findings {
     /** The observed state by broker id. What it covers is not repeated from the poll of the nodes. */
     private final Map<Integer, BrokerStatus> observed = new HashMap<>();
 
+    /** The running voters that have left the quorum. */
+    private final Set<Integer> halted = new HashSet<>();
+
     private Findings() {}
 
     /**
@@ -67,6 +70,7 @@ public final class Findings {
     public static StatusReport judge(StatusReport.Builder report, @Nullable MusterException failure, long nowMs) {
         Findings findings = new Findings();
         report.setStale(failure != null).setClusterName(clusterName(report));
+        findings.haltedVoters(report.getNodesList(), failure == null ? WARNING : CRITICAL);
         findings.found.addAll(MembershipFindings.of(report));
         if (failure != null && REFUSALS.contains(failure.code())) {
             findings.add(WARNING, String.valueOf(failure.getMessage()), "muster brokers list", "");
@@ -80,7 +84,9 @@ public final class Findings {
             findings.add(
                     CRITICAL,
                     outage.summary() + " Nothing can change or fail over. " + remainingWork(report.getNodesList()) + " "
-                            + outage.advice(),
+                            + (findings.halted.isEmpty()
+                                    ? outage.advice()
+                                    : "Restart no voter before you have read docs/voter-refused.md."),
                     "muster nodes",
                     "MusterNoController");
         } else {
@@ -186,13 +192,37 @@ public final class Findings {
                         && operation.getBrokersList().contains(broker.getId()));
     }
 
+    /** Listed first, because the usual remedy for a missing voter, a restart, may lose the last copy of the metadata. */
+    private void haltedVoters(List<NodeStatus> nodes, Finding.Severity severity) {
+        for (NodeStatus node : nodes) {
+            if (node.hasHalt()) {
+                halted.add(node.getId());
+                explained.add(node.getId());
+                String command = node.getHalt().getFilesLost() ? "muster backup create FILE" : "muster quorum status";
+                add(severity, node.getHalt().getReason(), command, "MusterVotersDown");
+            }
+            for (String directory : node.getDivergedLogsList()) {
+                add(
+                        WARNING,
+                        "Voter " + node.getId() + " had committed other changes than its leader. Its former log in "
+                                + directory + " may have acknowledged changes that the cluster lacks. Check it as"
+                                + " docs/voter-refused.md describes, and then move that directory away.",
+                        "muster history",
+                        "MusterVotersDown");
+            }
+        }
+    }
+
     private void voters(ClusterStatus cluster) {
         if (cluster.getSilentVotersCount() > 0) {
             explained.addAll(cluster.getSilentVotersList());
             int left = cluster.getQuorum().getFailuresLeft();
             add(
                     WARNING,
-                    named("Voter", cluster.getSilentVotersList()) + " cannot be reached. "
+                    named("Voter", cluster.getSilentVotersList())
+                            + (halted.containsAll(cluster.getSilentVotersList())
+                                    ? " left the quorum. "
+                                    : " cannot be reached. ")
                             + (left == 0
                                     ? "If one more voter fails, all work stops."
                                     : "The quorum tolerates " + left
