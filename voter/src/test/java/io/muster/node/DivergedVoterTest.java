@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -55,16 +54,16 @@ class DivergedVoterTest {
         try (var lost = new LostCommit(cluster.node(former));
                 MusterAdmin admin = MusterAdmin.connect(cluster.address(former))) {
             Answers.await(admin.describeQuorum());
-            AtomicReference<CompletableFuture<?>> creation = new AtomicReference<>(new CompletableFuture<>());
+            var creation = new CompletableFuture<Object>();
             var request = CreateResourceRequest.newBuilder()
                     .setName("lost")
                     .setPartitions(PARTITIONS)
                     .setReplicas(1);
             lost.commitAlone(
-                    () -> creation.set(admin.createResource(request.build()).toCompletableFuture()),
-                    () -> creation.get().isDone()
+                    () -> admin.createResource(request.build()).thenAccept(creation::complete),
+                    () -> creation.isDone()
                             && cluster.image(former).resource("lost").isPresent());
-            assertThat(creation.get()).isCompleted();
+
             await().atMost(SOON)
                     .until(() -> !List.of(-1, former)
                             .contains(cluster.describe(former % 3 + 1).getControllerId()));

@@ -1,6 +1,7 @@
 package io.muster.node;
 
 import static io.muster.quorum.wire.RatisReflection.part;
+import static java.util.Objects.requireNonNull;
 import static org.awaitility.Awaitility.await;
 
 import io.muster.quorum.engine.RatisMetadataLog;
@@ -25,7 +26,7 @@ final class LostCommit implements AutoCloseable {
     LostCommit(MusterNode node) {
         nodeId = node.config().nodeId();
         division = (RaftServer.Division) part(part(log(node), "running"), "division");
-        leader = (LeaderState) ((AtomicReference<?>) part(part(division, "role"), "leaderState")).get();
+        leader = (LeaderState) requireNonNull(((AtomicReference<?>) part(part(division, "role"), "leaderState")).get());
     }
 
     static RatisMetadataLog log(MusterNode node) {
