@@ -48,7 +48,6 @@ import io.muster.quorum.wire.QuorumMembers;
 import io.muster.quorum.wire.RatisIds;
 import io.muster.rpc.v1.VoterHalt;
 import io.muster.security.TransportSecurity;
-import io.muster.task.SharedThreads;
 import io.muster.task.Threads;
 import java.io.IOException;
 import java.util.Collection;
@@ -104,21 +103,10 @@ public final class RatisMetadataLog implements MetadataLog {
     private final ExecutorService snapshotThread;
 
     private volatile @Nullable RunningLog running;
-    private volatile @Nullable Halted halted;
+    private volatile @Nullable HaltedLog halted;
     private volatile @Nullable Failure failure;
     private volatile @Nullable OwnProgress progress;
     private volatile @Nullable DiskHandover disk;
-
-    /**
-     * What is left of a voter that has left the quorum.
-     *
-     * @param stopped completes when Ratis has released the files
-     */
-    private record Halted(
-            VoterHalt halt,
-            Supplier<MetadataImage> image,
-            Supplier<Optional<VoterView>> view,
-            CompletableFuture<?> stopped) {}
 
     /** Without TLS. */
     public RatisMetadataLog(QuorumSettings settings, StorageDirectory storage) {
@@ -157,11 +145,7 @@ public final class RatisMetadataLog implements MetadataLog {
                 System::nanoTime);
         this.snapshotThread = Threads.serial("muster-snapshot-" + nodeId, new ThreadPoolExecutor.AbortPolicy());
         if (DivergedLogs.isMarked(storage)) {
-            halted = new Halted(
-                    Halt.diverged(nodeId, "An earlier process found that."),
-                    () -> MetadataImage.EMPTY,
-                    Optional::empty,
-                    CompletableFuture.completedFuture(true));
+            halted = HaltedLog.empty(Halt.diverged(nodeId, "An earlier process found that."));
         }
     }
 
@@ -305,7 +289,15 @@ public final class RatisMetadataLog implements MetadataLog {
                         teller.applied();
                         own.note();
                     });
-            var _ = halting.thenAccept(halt -> leave(halt, machine, views, listener, started));
+            var _ = halting.thenAccept(halt -> {
+                var left = HaltedLog.of(
+                        halt,
+                        machine,
+                        views,
+                        started.isDone() && rules.division().getInfo().isAlive());
+                halted = left;
+                left.stop(started, this::stop, listener);
+            });
             server = VoterServer.build(settings, storage, members, security, machine, teller, own, rules, traffic);
             RaftServer.Division division = server.start();
             own.follow(division);
@@ -361,40 +353,9 @@ public final class RatisMetadataLog implements MetadataLog {
         handover.start(now.diskTimer());
     }
 
-    /** The voter already answers nothing. Ratis is closed on another thread, because this may be one of its own. */
-    private void leave(
-            VoterHalt halt,
-            MetadataStateMachine machine,
-            VoterViews views,
-            LogListener listener,
-            CompletableFuture<?> started) {
-        views.freeze(halt.getFilesLost()
-                && started.isDone()
-                && rules.division().getInfo().isAlive());
-        var stopped = new CompletableFuture<Boolean>();
-        halted = new Halted(
-                halt, halt.getFilesLost() ? machine::image : () -> MetadataImage.EMPTY, views::current, stopped);
-        LOG.error("{}", halt.getReason());
-        var _ = started.thenRunAsync(
-                        () -> {
-                            listener.onHalted(halt);
-                            listener.onNotLeading("it has left the quorum");
-                            stop();
-                            listener.onNotLeading("it has left the quorum"); // an election may just have ended
-                            listener.onLeaderKnown(Leadership.NONE);
-                        },
-                        SharedThreads.BLOCKING)
-                .whenComplete((_, error) -> {
-                    if (error != null) {
-                        LOG.warn("Voter {} did not leave the quorum cleanly", nodeId, error);
-                    }
-                    stopped.complete(true);
-                });
-    }
-
     /** Why this voter has left the quorum, although it is not closed. Never waits for I/O. */
     public Optional<VoterHalt> halt() {
-        return Optional.ofNullable(halted).map(Halted::halt);
+        return Optional.ofNullable(halted).map(HaltedLog::halt);
     }
 
     /** Leaves the quorum now if the files are gone, which otherwise takes up to a second on an idle log. */
@@ -473,7 +434,7 @@ public final class RatisMetadataLog implements MetadataLog {
     @Override
     public MetadataImage image() {
         RunningLog now = running;
-        Halted left = halted;
+        HaltedLog left = halted;
         if (left != null) {
             return left.image().get();
         }
@@ -484,7 +445,7 @@ public final class RatisMetadataLog implements MetadataLog {
     public Optional<VoterView> voterView() {
         RunningLog now = running;
         Failure end = failure;
-        Halted left = halted;
+        HaltedLog left = halted;
         if (left != null) {
             return left.view().get();
         }
@@ -623,10 +584,10 @@ public final class RatisMetadataLog implements MetadataLog {
     @Override
     public void close() {
         stop();
-        Halted left = halted;
+        HaltedLog left = halted;
         if (left != null) {
             left.stopped().join();
-            halted = new Halted(left.halt(), () -> MetadataImage.EMPTY, Optional::empty, left.stopped());
+            halted = HaltedLog.empty(left.halt());
         }
         snapshotThread.shutdown();
         Optional.ofNullable(progress).ifPresent(OwnProgress::close);
