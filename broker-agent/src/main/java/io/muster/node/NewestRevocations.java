@@ -19,12 +19,12 @@ final class NewestRevocations implements FeedListener, AutoCloseable {
     static final int LEADERLESS_LOOKS = 5;
 
     private final Function<FeedListener, Feed> others;
-    private final AtomicReference<Known> newest = new AtomicReference<>(new Known(-1, Set.of()));
+    private final AtomicReference<Known> newest = new AtomicReference<>(new Known(MetadataImage.EMPTY, Set.of()));
     private @Nullable Feed feed;
     private int leaderlessLooks;
     private boolean isClosed;
 
-    private record Known(long nextOffset, Set<String> subjects) {}
+    private record Known(MetadataImage image, Set<String> subjects) {}
 
     /** @param others follows other voters */
     NewestRevocations(Function<FeedListener, Feed> others) {
@@ -47,8 +47,8 @@ final class NewestRevocations implements FeedListener, AutoCloseable {
     }
 
     private Known take(MetadataImage image) {
-        return newest.updateAndGet(known -> image.nextOffset() > known.nextOffset()
-                ? new Known(image.nextOffset(), image.revocations().subjects())
+        return newest.updateAndGet(known -> image.isLaterThan(known.image())
+                ? new Known(image, image.revocations().subjects())
                 : known);
     }
 

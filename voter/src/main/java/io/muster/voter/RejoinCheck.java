@@ -36,10 +36,15 @@ final class RejoinCheck {
         this.others = others;
     }
 
-    /** Returns when there is no {@link #objection}. */
-    void await() throws InterruptedException {
+    /**
+     * Returns when there is no {@link #objection}.
+     *
+     * @param check runs in each round that has one, and throws to end the wait
+     */
+    void await(Runnable check) throws InterruptedException {
         String logged = "";
         for (Optional<String> objection = objection(); objection.isPresent(); objection = objection()) {
+            check.run();
             if (!objection.get().equals(logged)) {
                 logged = objection.get();
                 LOG.warn("Voter {} keeps its log, and does not rejoin yet: {}", nodeId, logged);

@@ -128,7 +128,7 @@ final class VoterStart implements AutoCloseable {
     /** Returns when a voter that has diverged has a blank log, and a new Raft id. */
     private void startOver() throws InterruptedException {
         view.hide();
-        rejoinCheck.await();
+        rejoinCheck.await(exchange.admission()::checkCanRejoin);
         log.startOver(() -> {
             String raftId = exchange.rejoin();
             listener.onCleared();

@@ -83,6 +83,23 @@ class DeletedFilesTest {
     }
 
     @Test
+    void aBackupIsRefusedWhileAMajorityMayHaveLaterChanges() throws Exception {
+        try (LocalCluster cluster = new LocalCluster(dir, 3, 0)) {
+            start(cluster, 3);
+            FileTree.delete(cluster.node(1).config().logDir());
+            cluster.create("later", 1, 1);
+            cluster.kill(2);
+            cluster.kill(3);
+
+            try (MusterAdmin admin = MusterAdmin.connect(cluster.address(1), BRIEFLY)) {
+                assertThatThrownBy(() -> Answers.await(admin.backup(dir.resolve("backup"))))
+                        .isInstanceOf(MusterException.class);
+            }
+            assertThat(dir.resolve("backup")).doesNotExist();
+        }
+    }
+
+    @Test
     void oneOfThreeStopsCountingAndRejoinsAfterARestart() throws Exception {
         try (LocalCluster cluster = new LocalCluster(dir, 3, 0)) {
             start(cluster, 3);

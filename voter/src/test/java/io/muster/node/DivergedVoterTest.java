@@ -6,9 +6,14 @@ import static org.awaitility.Awaitility.await;
 import io.muster.client.Answers;
 import io.muster.client.MusterAdmin;
 import io.muster.client.status.StatusWatch;
+import io.muster.metadata.image.Generation;
 import io.muster.metadata.log.VoterSeat;
 import io.muster.metadata.storage.FileTree;
+import io.muster.metadata.storage.StorageDirectory;
+import io.muster.node.config.NodeConfig;
 import io.muster.quorum.files.RatisLogReader;
+import io.muster.quorum.recovery.NewQuorum;
+import io.muster.quorum.recovery.SurvivingLog;
 import io.muster.quorum.wire.RatisReflection;
 import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.Finding;
@@ -110,12 +115,12 @@ class DivergedVoterTest {
         awaitRejoined(former);
         assertOnlyTheQuorumsHistoryIsServed();
 
-        Path kept = cluster.node(former).config().logDir().resolve("replaced").resolve("1");
+        Path kept = cluster.node(former).config().logDir().resolve("replaced/1/raft");
         await().atMost(SOON)
                 .untilAsserted(
                         () -> assertThat(warnings()).singleElement().asString().contains(kept.toString()));
         List<String> entries = new ArrayList<>();
-        RatisLogReader.readLogWhile(kept.resolve("raft"), item -> entries.add(item.toString()));
+        RatisLogReader.readLogWhile(kept, item -> entries.add(item.toString()));
         assertThat(entries).anyMatch(entry -> entry.contains("name: \"lost\""));
         FileTree.delete(kept);
         assertThat(warnings()).isEmpty();
@@ -162,5 +167,39 @@ class DivergedVoterTest {
                         warnings().stream().anyMatch(warning -> warning.contains("other changes than its leader")));
         awaitRejoined(voter);
         assertOnlyTheQuorumsHistoryIsServed();
+    }
+
+    @Test
+    void afterARecoveryFromAnotherDiskItLeavesItsLogInTheOldGeneration() throws Exception {
+        for (int voter : List.of(2, 3)) {
+            LostCommit.log(cluster.node(voter)).diverged("The test says so.");
+        }
+        NodeConfig source = cluster.node(2).config();
+        Path kept = cluster.node(3).config().logDir().resolve("raft");
+        cluster.kill(1);
+        cluster.kill(2);
+        try (StorageDirectory storage = StorageDirectory.open(source.logDir(), 2)) {
+            SurvivingLog log = SurvivingLog.read(storage);
+            NewQuorum.begin(
+                    storage, source.quorumEndpoint().toString(), log.image(), log.reached(), Generation.FIRST + 1);
+        }
+        cluster.start(2);
+
+        await().atMost(SOON).until(() -> cluster.failures.containsKey(3));
+        cluster.kill(3);
+        cluster.start(3);
+        await().atMost(SOON).until(() -> cluster.describe(3).getAwaitsAddition());
+
+        await().atMost(SOON)
+                .untilAsserted(() -> assertThat(warnings())
+                        .filteredOn(warning -> warning.contains("former log"))
+                        .singleElement()
+                        .asString()
+                        .contains(kept.toString()));
+        FileTree.delete(kept);
+        assertThat(warnings()).noneMatch(warning -> warning.contains("former log"));
+        cluster.kill(3);
+        cluster.start(3);
+        await().atMost(SOON).until(() -> cluster.describe(3).getAwaitsAddition());
     }
 }

@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 final class OwnBroker {
     private static final SafeLogger LOG = SafeLogger.of(OwnBroker.class);
 
+    /** Session timeouts. A fencing hold takes one. */
+    private static final int FENCE_SESSIONS = 3;
+
     private final int me;
     private final FeedIntake feed;
     private final ControllerLink controller;
@@ -38,8 +41,10 @@ final class OwnBroker {
     private boolean isApplicationReady = true;
     private String unhealthyReason = "";
 
-    /** A lost history may have had higher leader epochs for this broker's partitions. A fence gives them new ones. */
+    /** A lost history may have had other leader epochs for this broker's partitions. It leads none until a fence has given them new ones. */
     private boolean awaitsFence;
+
+    private long fenceDueNs;
 
     OwnBroker(
             int me,
@@ -76,12 +81,18 @@ final class OwnBroker {
     }
 
     /** The image may have batches that the quorum has lost. */
-    void diverged() {
+    void diverged(long nowNs) {
         awaitsFence = true;
+        fenceDueNs = nowNs + FENCE_SESSIONS * leases.sessionTimeoutNs();
+    }
+
+    /** The controller fences no broker whose work nobody could take. It then goes on with the epochs of the reloaded image. */
+    void tick(long nowNs) {
+        awaitsFence &= nowNs - fenceDueNs < 0;
     }
 
     String unhealthyReason() {
-        return awaitsFence ? "its metadata had changes that the quorum has lost" : unhealthyReason;
+        return awaitsFence ? "no fault of its own; its metadata had changes that the quorum has lost" : unhealthyReason;
     }
 
     void applicationReady(boolean ready) {
@@ -118,7 +129,7 @@ final class OwnBroker {
         Broker self = inImage();
         awaitsFence &= self == null || !self.isFenced();
         boolean unfenced = self != null && self.isUnfenced();
-        boolean mayLead = self != null && !self.isFenced();
+        boolean mayLead = self != null && !self.isFenced() && !awaitsFence;
         boolean awaitsUnfencing =
                 !unfenced && isApplicationReady && unhealthyReason().isEmpty();
         return new Standing(

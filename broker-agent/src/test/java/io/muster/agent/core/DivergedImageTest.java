@@ -104,4 +104,17 @@ class DivergedImageTest {
         assertThat(rig.heartbeat().getUnhealthyReason()).isEmpty();
         assertThat(rig.heartbeat().getWantsUnfenced()).isTrue();
     }
+
+    @Test
+    void withoutAFenceItLeadsAgainOnlyAfterThreeSessionTimeouts() {
+        rig.core.feedDiverged(rig.nowNs);
+        rig.feedAll();
+        rig.passWithLease(8_000);
+        assertThat(rig.finishCalls()).doesNotContain(CallbackKind.LEAD);
+
+        rig.passWithLease(2_000);
+
+        assertThat(rig.finishCalls()).contains(CallbackKind.LEAD);
+        assertThat(rig.heartbeat().getUnhealthyReason()).isEmpty();
+    }
 }

@@ -568,6 +568,9 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
      * Saves the state of the cluster in a new file, for {@code muster backup verify} and {@code muster storage restore}. Every change that was
      * acknowledged before this call is in it. It holds no keys and no certificates, and no data of the application.
      *
+     * <p>If no controller is possible because the files of running voters were deleted, it saves the newest state in their memory, and logs a
+     * warning. The last changes may then be missing, if the last controller's process has ended.
+     *
      * @return the number of batches that it holds
      */
     public CompletionStage<Long> backup(Path file) {

@@ -16,6 +16,7 @@ import io.muster.rpc.v1.FeedServiceGrpc;
 import io.muster.rpc.v1.WatchReply;
 import io.muster.task.SharedThreads;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -30,7 +31,7 @@ import java.util.stream.Collectors;
 
 /**
  * Reads the metadata from the memory of the voters when their files are gone, and so no controller can commit. A controller acknowledges a
- * change after it has applied it, so the voter with the highest offset has every acknowledged one. Thread-safe.
+ * change after it has applied it, so the voter with the highest offset has every acknowledged one, if the last controller still runs. Thread-safe.
  */
 final class VoterMemories {
     private static final SafeLogger LOG = SafeLogger.of(VoterMemories.class);
@@ -46,35 +47,46 @@ final class VoterMemories {
         this.timeout = timeout;
     }
 
-    /** The newest image of any voter; empty unless a voter has lost its files. Blocks. */
+    /** The newest image of any voter. Empty unless so many have lost their files that no majority can have committed since. Blocks. */
     Optional<MetadataImage> newest() {
         Map<HostPort, DescribeNodeReply> nodes = survey();
         return nodes.values().stream()
                 .filter(node -> node.getHalt().getFilesLost() && node.getAppliedOffset() > 0)
                 .max(Comparator.comparingLong(DescribeNodeReply::getAppliedOffset))
-                .map(halted -> newestBeside(halted, nodes));
+                .flatMap(halted -> newestBeside(halted, nodes));
     }
 
-    private MetadataImage newestBeside(DescribeNodeReply halted, Map<HostPort, DescribeNodeReply> nodes) {
-        List<Map.Entry<HostPort, DescribeNodeReply>> voters = nodes.entrySet().stream()
+    private Optional<MetadataImage> newestBeside(DescribeNodeReply halted, Map<HostPort, DescribeNodeReply> nodes) {
+        var newest = nodes.entrySet().stream()
                 .filter(node -> node.getValue().hasMark()
                         && node.getValue().getClusterId().equals(halted.getClusterId())
                         && node.getValue().getLogId() == halted.getLogId())
-                .toList();
-        List<String> silent = halted.getRaftVotersList().stream()
-                .filter(seat -> voters.stream()
-                        .noneMatch(voter -> seat.startsWith(voter.getValue().getRaftId() + "@")))
-                .toList();
-        if (!silent.isEmpty()) {
-            LOG.warn(
-                    "The backup lacks the last changes if the last controller was {}, which did not provide its metadata. Keep the"
-                            + " directory of each such voter.",
-                    String.join(" or ", silent));
-        }
-        var newest = voters.stream()
                 .max(Comparator.comparingLong(voter -> voter.getValue().getAppliedOffset()))
                 .orElseThrow();
-        return read(newest.getKey(), newest.getValue().getAppliedOffset());
+        List<String> voters = newest.getValue().getRaftVotersList();
+        List<String> mayHaveFiles = voters.stream()
+                .filter(seat -> nodes.values().stream().noneMatch(node -> hasLostFiles(node, seat, halted)))
+                .toList();
+        if (2 * mayHaveFiles.size() > voters.size()) {
+            return Optional.empty();
+        }
+        MetadataImage image = read(newest.getKey(), newest.getValue().getAppliedOffset());
+        LOG.warn(
+                "There is no controller, so the backup is from the memory of voter {}. Its last change was at {}.{}",
+                newest.getValue().getNodeId(),
+                Instant.ofEpochMilli(image.timestampMs()),
+                mayHaveFiles.isEmpty()
+                        ? ""
+                        : " Keep the directory of " + String.join(" and ", mayHaveFiles)
+                                + ", which may have later ones.");
+        return Optional.of(image);
+    }
+
+    /** @param seat "RAFT-ID@HOST:PORT", whose Raft id begins with the node id */
+    private static boolean hasLostFiles(DescribeNodeReply node, String seat, DescribeNodeReply halted) {
+        return node.getClusterId().equals(halted.getClusterId())
+                && (seat.startsWith(node.getNodeId() + "@") || seat.startsWith(node.getNodeId() + "-"))
+                && (node.getHalt().getFilesLost() || node.getRaftLogBlank());
     }
 
     /** Asks the known nodes, and then the voters that those name. */

@@ -329,6 +329,13 @@ public final class StorageDirectory implements AutoCloseable {
         return Generations.home(path, generation).resolve(name);
     }
 
+    /** The directories with the {@link #raftDirectory} and the {@link #replacedDirectory} of each generation. */
+    public List<Path> generationDirectories() {
+        return Generations.all(path).stream()
+                .map(each -> Generations.home(path, each))
+                .toList();
+    }
+
     /** Where Ratis keeps its log, votes and snapshots. */
     public Path raftDirectory() {
         return own(RAFT);

@@ -95,6 +95,10 @@ public final class LeaseKeeper {
         sessionTimeoutNs = Nanos.ofMillis(timeoutMs);
     }
 
+    public long sessionTimeoutNs() {
+        return sessionTimeoutNs;
+    }
+
     /** Four fifths of the way from the end of the lease to that of the session. */
     private long sessionEndsNs() {
         long leaseNs = lengthNs;

@@ -12,6 +12,7 @@ import io.muster.quorum.VoterPosition;
 import io.muster.quorum.admission.PeerLog.Flag;
 import io.muster.quorum.durability.StartChecks;
 import io.muster.quorum.files.DiskFailure;
+import io.muster.quorum.files.DivergedLogs;
 import io.muster.quorum.files.VoterMilestones;
 import io.muster.quorum.wire.RatisIds;
 import java.io.IOException;
@@ -200,12 +201,26 @@ public final class VoterAdmission {
         return aside;
     }
 
+    /**
+     * For a voter that has diverged and waits. Blocks for a second or two at most.
+     *
+     * @throws MusterException FAILED_PRECONDITION if the quorum was recovered without it, or has removed it
+     */
+    public void checkCanRejoin() {
+        new StartDecision(self(), List.of(), quickSurvey()).whileJoining().ifPresent(refusal -> {
+            throw failure(refusal);
+        });
+    }
+
     /** Moves the files of a voter that has diverged aside, and returns the Raft id under which it waits to be added. Its log must not run. */
     public String rejoin() {
         List<Voter> voters = present.get();
         present = () -> voters;
         takesPart = false;
         awaitsAddition = true;
+        if (!DivergedLogs.isMarked(storage)) {
+            write(() -> DivergedLogs.mark(storage, "The first attempt to write this file failed."));
+        }
         write(() -> LOG.warn(
                 "Voter {} rejoins with a blank log. The former one was moved to {}, and may have acknowledged changes that the cluster lacks",
                 nodeId,

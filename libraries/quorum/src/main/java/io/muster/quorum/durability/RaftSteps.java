@@ -1,7 +1,9 @@
 package io.muster.quorum.durability;
 
+import io.muster.quorum.wire.RaftHeader;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
@@ -26,11 +28,14 @@ public final class RaftSteps implements ServerInterceptor {
     private final MembershipRules rules;
     private final StepLock steps;
     private final OwnProgress own;
+    private final LongSupplier logId;
 
     /** The term after the last message of a leader. No append of an earlier term is in progress, or can begin. */
     private volatile long knownTerm = -1;
 
-    public RaftSteps(MembershipRules rules, OwnProgress own) {
+    /** @param logId that of this voter's image */
+    public RaftSteps(MembershipRules rules, OwnProgress own, LongSupplier logId) {
+        this.logId = logId;
         this.rules = rules;
         this.steps = rules.steps();
         this.own = own;
@@ -62,7 +67,10 @@ public final class RaftSteps implements ServerInterceptor {
 
     /** False if this voter has left the quorum, or does so now, because the message contradicts what it has committed. */
     private boolean mayFollow(RaftRpcRequestProto header, Supplier<Optional<TermIndex>> contradiction) {
-        if (!own.isHalted() && own.hasStarted() && rules.isOfThisGroup(header)) {
+        if (!own.isHalted()
+                && own.hasStarted()
+                && rules.isOfThisGroup(header)
+                && RaftHeader.hasLogId(header, logId.getAsLong())) {
             contradiction
                     .get()
                     .ifPresent(entry ->

@@ -271,7 +271,7 @@ public final class RatisMetadataLog implements MetadataLog {
                     storage, this::noteFirstReply, error -> end.reportDisk(storage.path(), error), halting::complete);
             progress = own;
             end.onlyIf(own::checkFiles);
-            var teller = new CommitTeller(settings.appendIntervalMs(), members::committed);
+            var teller = new CommitTeller(settings.appendIntervalMs(), members::committed, () -> image().logId());
             var views = new VoterViews(raftId, rules, own::durableIndex);
             var machine = new MetadataStateMachine(
                     new SnapshotStore(settings.snapshotsKept(), this::updateArchive),
@@ -381,6 +381,8 @@ public final class RatisMetadataLog implements MetadataLog {
      */
     public void startOver(Supplier<String> moveAside) {
         Objects.requireNonNull(halted).stopped().join();
+        // A queued snapshot of the former image would be written into the new log's directory.
+        CompletableFuture.runAsync(() -> {}, snapshotThread).join();
         useRaftId(moveAside.get());
         progress = null;
         halted = null;

@@ -110,7 +110,10 @@ final class VoterServer implements AutoCloseable {
                         VoterTls.accept(
                                 security,
                                 builder.executor(SharedThreads.BLOCKING)
-                                        .intercept(new RaftSteps(rules, own))
+                                        .intercept(new RaftSteps(
+                                                rules,
+                                                own,
+                                                () -> machine.image().logId()))
                                         .intercept(traffic)
                                         .intercept(guard)
                                         .addTransportFilter(traffic)));

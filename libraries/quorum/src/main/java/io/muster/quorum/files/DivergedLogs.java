@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The file that marks a Raft log whose history differs from the quorum's. Raft does not store what is committed, so after a restart the leader
@@ -27,11 +28,19 @@ public final class DivergedLogs {
         return Files.exists(storage.raftDirectory().resolve(FILE));
     }
 
-    /** The directories of marked logs that were moved aside. */
+    /** A recovery has made the history in this Raft directory that of the quorum. */
+    public static void unmark(Path raftDirectory) throws IOException {
+        Files.deleteIfExists(raftDirectory.resolve(FILE));
+    }
+
+    /** The Raft directories of the marked logs that were moved aside, or left behind in an earlier generation. */
     public static List<Path> kept(StorageDirectory storage) {
-        Path raft = storage.raftDirectory().getFileName();
-        return RaftFiles.list(storage.replacedDirectory()).stream()
-                .filter(aside -> Files.exists(aside.resolve(raft).resolve(FILE)))
+        Path present = storage.raftDirectory();
+        Path replaced = storage.replacedDirectory().getFileName();
+        return storage.generationDirectories().stream()
+                .flatMap(home -> Stream.concat(Stream.of(home), RaftFiles.list(home.resolve(replaced)).stream()))
+                .map(parent -> parent.resolve(present.getFileName()))
+                .filter(raft -> !raft.equals(present) && Files.exists(raft.resolve(FILE)))
                 .toList();
     }
 }

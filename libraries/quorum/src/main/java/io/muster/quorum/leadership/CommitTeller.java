@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcFactory;
@@ -52,14 +53,17 @@ public final class CommitTeller {
             RatisReflection.field(RatisReflection.type("LeaderStateImpl$FollowerInfoMap"), "followerInfos");
 
     private final long intervalMs;
+    private final LongSupplier logId;
 
     private final Supplier<Optional<LogEntryProto>> committedVoters;
 
     /**
      * @param intervalMs the longest silence of a leader
      * @param committedVoters the last applied configuration
+     * @param logId that of this voter's image
      */
-    public CommitTeller(long intervalMs, Supplier<Optional<LogEntryProto>> committedVoters) {
+    public CommitTeller(long intervalMs, Supplier<Optional<LogEntryProto>> committedVoters, LongSupplier logId) {
+        this.logId = logId;
         this.committedVoters = committedVoters;
         this.intervalMs = intervalMs;
     }
@@ -144,6 +148,7 @@ public final class CommitTeller {
                     follower,
                     teller.intervalMs,
                     teller.committedVoters,
+                    teller.logId,
                     teller.staging,
                     teller.series,
                     isRestart && previous != null && previous.couldNotReadLog());

@@ -4,6 +4,7 @@ import static io.muster.quorum.wire.RatisReflection.field;
 import static io.muster.quorum.wire.RatisReflection.read;
 
 import io.muster.logging.SafeLogger;
+import io.muster.quorum.wire.RaftHeader;
 import io.muster.task.Threads;
 import java.io.Closeable;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
@@ -47,6 +49,7 @@ final class LeaderAppender extends GrpcLogAppender {
 
     private final long intervalMs;
     private final Supplier<Optional<LogEntryProto>> committedVoters;
+    private final LongSupplier logId;
     private final StagingGate staging;
     private final CreationSeries series;
     private final boolean prefersSnapshot;
@@ -70,6 +73,7 @@ final class LeaderAppender extends GrpcLogAppender {
             FollowerInfo follower,
             long intervalMs,
             Supplier<Optional<LogEntryProto>> committedVoters,
+            LongSupplier logId,
             StagingGate staging,
             CreationSeries series,
             boolean prefersSnapshot) {
@@ -77,6 +81,7 @@ final class LeaderAppender extends GrpcLogAppender {
         this.prefersSnapshot = prefersSnapshot;
         this.intervalMs = intervalMs;
         this.committedVoters = committedVoters;
+        this.logId = logId;
         this.staging = staging;
         this.series = series;
     }
@@ -162,6 +167,7 @@ final class LeaderAppender extends GrpcLogAppender {
         return () -> Iterators.transform(
                 chunks,
                 chunk -> chunk.toBuilder()
+                        .setServerRequest(RaftHeader.withLogId(chunk.getServerRequest(), logId.getAsLong()))
                         .setLastRaftConfigurationLogEntryProto(voters)
                         .build());
     }
@@ -223,14 +229,15 @@ final class LeaderAppender extends GrpcLogAppender {
                 && !awaitsEntry()) {
             request = super.newAppendEntriesRequest(callId, true);
         }
-        if (!isRunning()) {
-            return null; // it may combine this leader's entries with its successor's commit index
+        // The request of a deposed leader may combine its entries with its successor's commit index.
+        if (request == null || !isRunning()) {
+            return null;
         }
-        if (request != null) {
-            told = Math.max(told, request.getLeaderCommit());
-            awaitsEntrySince = null;
-        }
-        return request;
+        told = Math.max(told, request.getLeaderCommit());
+        awaitsEntrySince = null;
+        return request.toBuilder()
+                .setServerRequest(RaftHeader.withLogId(request.getServerRequest(), logId.getAsLong()))
+                .build();
     }
 
     /**

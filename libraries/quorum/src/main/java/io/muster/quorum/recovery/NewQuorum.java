@@ -11,6 +11,7 @@ import io.muster.quorum.VoterPosition;
 import io.muster.quorum.durability.RaftMeta;
 import io.muster.quorum.durability.StartChecks;
 import io.muster.quorum.files.DiskFailure;
+import io.muster.quorum.files.DivergedLogs;
 import io.muster.quorum.files.VoterMilestones;
 import io.muster.quorum.wire.RatisIds;
 import java.io.IOException;
@@ -43,6 +44,7 @@ public final class NewQuorum {
     public static void begin(
             StorageDirectory storage, String endpoint, MetadataImage image, VoterPosition at, long generation) {
         String raftId = RatisIds.newcomer(storage.identity().nodeId());
+        Path former = storage.raftDirectory();
         try {
             storage.prepareGeneration(generation);
             Path current = StartChecks.current(storage);
@@ -56,6 +58,7 @@ public final class NewQuorum {
             milestones.markAdded(raftId);
             milestones.markBootstrapped(first.logId());
             storage.noteGeneration(generation);
+            DivergedLogs.unmark(former);
         } catch (IOException e) {
             throw new MusterException(ErrorCode.FAILED_PRECONDITION, DiskFailure.sentence(storage.path(), e), e);
         }

@@ -9,12 +9,34 @@ import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.rpc.CallId;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnknownFieldSet;
 import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and writes the header of messages between voters. Stateless. */
 public final class RaftHeader {
+    /** A field number that Ratis does not use, and so passes on. */
+    private static final int LOG_ID = 1000;
+
     private RaftHeader() {}
+
+    /** Adds the id of the sender's metadata log. The Raft group does not tell a cluster from an earlier one of the same name. */
+    public static RaftRpcRequestProto withLogId(RaftRpcRequestProto header, long logId) {
+        return header.toBuilder()
+                .setUnknownFields(UnknownFieldSet.newBuilder()
+                        .addField(
+                                LOG_ID,
+                                UnknownFieldSet.Field.newBuilder()
+                                        .addFixed64(logId)
+                                        .build())
+                        .build())
+                .build();
+    }
+
+    /** False if the sender has another log, or does not say, as 0.6.0. */
+    public static boolean hasLogId(RaftRpcRequestProto header, long logId) {
+        return header.getUnknownFields().getField(LOG_ID).getFixed64List().contains(logId);
+    }
 
     /** The header of a new request. */
     public static RaftRpcRequestProto from(RaftGroupMemberId sender, RaftPeerId receiver) {

@@ -89,6 +89,10 @@ class DivergenceTest {
         assertThatThrownBy(() -> foreign.offer(entry(first, 0), 1, entry(foreign, 1)))
                 .hasMessage("no reply");
 
+        assertThat(second.ofLog(7).offer(entry(second, 1), 1).getResult())
+                .as("an earlier cluster of this name")
+                .isEqualTo(AppendResult.INCONSISTENCY);
+
         assertThat(node.log.halt()).isEmpty();
         assertThat(second.append(entry(second, 2), 2, entry(second, 3))).isEqualTo(3);
     }

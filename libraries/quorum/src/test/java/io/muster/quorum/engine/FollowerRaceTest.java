@@ -24,6 +24,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.MetadataProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
@@ -103,7 +104,8 @@ class FollowerRaceTest {
         first.append(null, 0, entry(first, 0));
         Future<Boolean> accepted;
         try (var stall = new AppendStall(node)) {
-            var _ = inBackground(() -> first.offer(entry(first, 0), 0, entry(first, 1)));
+            var plain = entry(first, 1).toBuilder().setMetadataEntry(MetadataProto.getDefaultInstance());
+            var _ = inBackground(() -> first.offer(entry(first, 0), 0, plain.build()));
             stall.awaitReached();
             accepted = overtaking(() -> first.transfer(entry(first, 0)));
             assertThat(division.getInfo().getCurrentTerm()).isOne();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.storage.StorageIdentity;
+import io.muster.quorum.wire.RaftHeader;
 import io.muster.quorum.wire.RatisIds;
 import java.security.MessageDigest;
 import java.util.List;
@@ -33,17 +34,21 @@ import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
 import org.jspecify.annotations.Nullable;
 
 /** Sends Raft messages to voter 1 in the name of another voter, by default 2. Each call waits for the reply. */
-record ScriptedLeader(QuorumHarness quorum, long term, boolean isOfAnotherCluster, int id) {
+record ScriptedLeader(QuorumHarness quorum, long term, boolean isOfAnotherCluster, int id, long logId) {
     ScriptedLeader(QuorumHarness quorum, long term) {
         this(quorum, term, false);
     }
 
     ScriptedLeader(QuorumHarness quorum, long term, boolean isOfAnotherCluster) {
-        this(quorum, term, isOfAnotherCluster, 2);
+        this(quorum, term, isOfAnotherCluster, 2, 0);
     }
 
     ScriptedLeader as(int voter) {
-        return new ScriptedLeader(quorum, term, isOfAnotherCluster, voter);
+        return new ScriptedLeader(quorum, term, isOfAnotherCluster, voter, logId);
+    }
+
+    ScriptedLeader ofLog(long otherLogId) {
+        return new ScriptedLeader(quorum, term, isOfAnotherCluster, id, otherLogId);
     }
 
     /** A configuration entry of this leader's term. */
@@ -139,12 +144,15 @@ record ScriptedLeader(QuorumHarness quorum, long term, boolean isOfAnotherCluste
                 .getResult();
     }
 
-    private RaftRpcRequestProto.Builder header() {
+    private RaftRpcRequestProto header() {
         RaftGroupId group = isOfAnotherCluster ? RaftGroupId.randomId() : RatisIds.groupId(quorum.node(1).storage);
-        return RaftRpcRequestProto.newBuilder()
-                .setRequestorId(ByteString.copyFromUtf8(Integer.toString(id)))
-                .setReplyId(ByteString.copyFromUtf8("1"))
-                .setRaftGroupId(RaftGroupIdProto.newBuilder().setId(group.toByteString()));
+        return RaftHeader.withLogId(
+                RaftRpcRequestProto.newBuilder()
+                        .setRequestorId(ByteString.copyFromUtf8(Integer.toString(id)))
+                        .setReplyId(ByteString.copyFromUtf8("1"))
+                        .setRaftGroupId(RaftGroupIdProto.newBuilder().setId(group.toByteString()))
+                        .build(),
+                logId);
     }
 
     private ManagedChannel connect() {
