@@ -13,6 +13,7 @@ import io.muster.metadata.storage.ClusterId;
 import io.muster.metadata.storage.StorageDirectory;
 import io.muster.metadata.storage.StorageIdentity;
 import io.muster.net.HostPort;
+import io.muster.quorum.files.DivergedLogs;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -188,6 +189,19 @@ class RestoreCommandTest {
     void aDamagedNoteIsReported() throws IOException {
         Files.writeString(note(), "12x");
         assertThat(restore().err()).contains(note() + " cannot be read");
+    }
+
+    @Test
+    void inspectShowsADivergedLog() throws IOException {
+        restore();
+        String[] inspect = {"quorum", "inspect", "-c", config().toString()};
+        assertThat(Outcome.muster(inspect).out()).containsPattern("Diverged: +no");
+
+        try (var storage = StorageDirectory.open(dir.resolve("data-1"), 1)) {
+            DivergedLogs.mark(storage, "a test");
+        }
+
+        assertThat(Outcome.muster(inspect).out()).containsPattern("Diverged: +yes");
     }
 
     @Test

@@ -17,6 +17,8 @@ import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -72,7 +74,9 @@ class DeletedFilesTest {
                 Finding first = new StatusWatch(admin).whole().getFindings(0);
                 assertThat(first.getSeverity()).isEqualTo(Finding.Severity.CRITICAL);
                 assertThat(first.getSentence()).contains("were deleted or replaced", "muster backup create");
-                Answers.await(admin.backup(dir.resolve("backup")));
+                List<String> warnings = new ArrayList<>();
+                Answers.await(admin.backup(dir.resolve("backup"), warnings::add));
+                assertThat(warnings).singleElement().asString().contains("from the memory of voter");
             }
             var backup = SnapshotFile.read(dir.resolve("backup"));
             assertThat(backup.resource("last")).isPresent();

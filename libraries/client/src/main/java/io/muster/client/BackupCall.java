@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Saves the state of the cluster as a snapshot file. It reads the controller's feed, as a broker does, so the cluster does not pause. */
@@ -41,7 +42,7 @@ final class BackupCall {
     }
 
     /** Returns the next offset of what was saved. */
-    long save(Path file) {
+    long save(Path file, Consumer<String> warnings) {
         if (Files.exists(file)) {
             throw new MusterException(
                     ErrorCode.ALREADY_EXISTS, file + " exists and was left unchanged; choose another name.");
@@ -50,7 +51,7 @@ final class BackupCall {
         try {
             image = ofController();
         } catch (MusterException noController) {
-            image = memories.newest().orElseThrow(() -> noController);
+            image = memories.newest(warnings).orElseThrow(() -> noController);
         }
         try {
             SnapshotFile.write(image, file.toAbsolutePath());

@@ -5,6 +5,7 @@ import io.muster.client.locate.NodeSurvey;
 import io.muster.client.transport.Channels;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
+import io.muster.logging.SafeLogger;
 import io.muster.rpc.v1.AdminServiceGrpc.AdminServiceBlockingStub;
 import io.muster.rpc.v1.AlterResourceRequest;
 import io.muster.rpc.v1.AppliedPlan;
@@ -574,7 +575,12 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
      * @return the number of batches that it holds
      */
     public CompletionStage<Long> backup(Path file) {
-        return calls.run(() -> new BackupCall(calls::call, survivors).save(file));
+        return backup(file, warning -> SafeLogger.of(MusterAdmin.class).warn("{}", warning));
+    }
+
+    /** Like {@link #backup(Path)}, but passes that warning to {@code warnings}. */
+    public CompletionStage<Long> backup(Path file, Consumer<String> warnings) {
+        return calls.run(() -> new BackupCall(calls::call, survivors).save(file, warnings));
     }
 
     // ---- internals

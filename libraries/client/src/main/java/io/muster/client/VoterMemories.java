@@ -8,7 +8,6 @@ import io.muster.client.locate.NodeQuestions;
 import io.muster.client.transport.Channels;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
-import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.net.HostPort;
 import io.muster.rpc.v1.DescribeNodeReply;
@@ -27,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -34,7 +34,7 @@ import java.util.stream.Collectors;
  * change after it has applied it, so the voter with the highest offset has every acknowledged one, if the last controller still runs. Thread-safe.
  */
 final class VoterMemories {
-    private static final SafeLogger LOG = SafeLogger.of(VoterMemories.class);
+
     private static final long ASK_MS = 3_000;
 
     private final KnownCluster cluster;
@@ -48,15 +48,16 @@ final class VoterMemories {
     }
 
     /** The newest image of any voter. Empty unless so many have lost their files that no majority can have committed since. Blocks. */
-    Optional<MetadataImage> newest() {
+    Optional<MetadataImage> newest(Consumer<String> warnings) {
         Map<HostPort, DescribeNodeReply> nodes = survey();
         return nodes.values().stream()
                 .filter(node -> node.getHalt().getFilesLost() && node.getAppliedOffset() > 0)
                 .max(Comparator.comparingLong(DescribeNodeReply::getAppliedOffset))
-                .flatMap(halted -> newestBeside(halted, nodes));
+                .flatMap(halted -> newestBeside(halted, nodes, warnings));
     }
 
-    private Optional<MetadataImage> newestBeside(DescribeNodeReply halted, Map<HostPort, DescribeNodeReply> nodes) {
+    private Optional<MetadataImage> newestBeside(
+            DescribeNodeReply halted, Map<HostPort, DescribeNodeReply> nodes, Consumer<String> warnings) {
         var newest = nodes.entrySet().stream()
                 .filter(node -> node.getValue().hasMark()
                         && node.getValue().getClusterId().equals(halted.getClusterId())
@@ -71,14 +72,13 @@ final class VoterMemories {
             return Optional.empty();
         }
         MetadataImage image = read(newest.getKey(), newest.getValue().getAppliedOffset());
-        LOG.warn(
-                "There is no controller, so the backup is from the memory of voter {}. Its last change was at {}.{}",
-                newest.getValue().getNodeId(),
-                Instant.ofEpochMilli(image.timestampMs()),
-                mayHaveFiles.isEmpty()
+        warnings.accept("There is no controller, so the backup is from the memory of voter "
+                + newest.getValue().getNodeId()
+                + ". Its last change was at " + Instant.ofEpochMilli(image.timestampMs()) + "."
+                + (mayHaveFiles.isEmpty()
                         ? ""
                         : " Keep the directory of " + String.join(" and ", mayHaveFiles)
-                                + ", which may have later ones.");
+                                + ", which may have later ones."));
         return Optional.of(image);
     }
 

@@ -95,7 +95,9 @@ public final class BackupCommand extends GroupCommand {
         @Override
         public Integer call() {
             try (MusterAdmin admin = options.connect()) {
-                Answers.await(admin.backup(file));
+                PrintWriter err = spec.commandLine().getErr();
+                Answers.await(admin.backup(file, warning -> err.println("Warning: " + warning)));
+                err.flush();
             }
             MetadataImage image = read(file);
             // For the restore of an older backup from the same directory.

@@ -21,6 +21,7 @@ import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.storage.StorageDirectory;
 import io.muster.net.HostPort;
 import io.muster.node.config.NodeConfig;
+import io.muster.quorum.files.DivergedLogs;
 import io.muster.quorum.recovery.NewQuorum;
 import io.muster.quorum.recovery.SurvivingLog;
 import io.muster.rpc.v1.DescribeQuorumRequest;
@@ -82,6 +83,7 @@ public final class RecoverCommand {
                             .add("Resources", log.image().resourceCount())
                             .add("Voters", voters(log))
                             .add("Damage", log.damage().orElse("none"))
+                            .add("Diverged", DivergedLogs.isMarked(storage) ? "yes; see docs/voter-refused.md" : "no")
                             .print(out);
                 }
                 out.flush();
@@ -109,6 +111,7 @@ public final class RecoverCommand {
             answer.addProperty("resources", log.image().resourceCount());
             answer.addProperty("voters", voters(log));
             answer.addProperty("damage", log.damage().orElse(""));
+            answer.addProperty("diverged", DivergedLogs.isMarked(storage));
             return answer;
         }
     }

@@ -86,7 +86,7 @@ public final class Findings {
                     outage.summary() + " Nothing can change or fail over. " + remainingWork(report.getNodesList()) + " "
                             + (findings.halted.isEmpty()
                                     ? outage.advice()
-                                    : "Restart no voter before you have read docs/voter-refused.md."),
+                                    : "Start the stopped voters that still have their files, but restart no running one before you have read docs/voter-refused.md."),
                     "muster nodes",
                     "MusterNoController");
         } else {

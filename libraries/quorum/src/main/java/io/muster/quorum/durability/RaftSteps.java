@@ -1,9 +1,10 @@
 package io.muster.quorum.durability;
 
+import io.muster.metadata.image.MetadataImage;
 import io.muster.quorum.wire.RaftHeader;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
@@ -28,14 +29,13 @@ public final class RaftSteps implements ServerInterceptor {
     private final MembershipRules rules;
     private final StepLock steps;
     private final OwnProgress own;
-    private final LongSupplier logId;
+    private final Supplier<MetadataImage> image;
 
     /** The term after the last message of a leader. No append of an earlier term is in progress, or can begin. */
     private volatile long knownTerm = -1;
 
-    /** @param logId that of this voter's image */
-    public RaftSteps(MembershipRules rules, OwnProgress own, LongSupplier logId) {
-        this.logId = logId;
+    public RaftSteps(MembershipRules rules, OwnProgress own, Supplier<MetadataImage> image) {
+        this.image = image;
         this.rules = rules;
         this.steps = rules.steps();
         this.own = own;
@@ -65,12 +65,17 @@ public final class RaftSteps implements ServerInterceptor {
         }
     }
 
-    /** False if this voter has left the quorum, or does so now, because the message contradicts what it has committed. */
+    /** False if the message is of another log, or if this voter has left the quorum, perhaps because the message contradicts what it has committed. */
     private boolean mayFollow(RaftRpcRequestProto header, Supplier<Optional<TermIndex>> contradiction) {
+        MetadataImage applied = image.get();
+        OptionalLong logId = RaftHeader.logId(header);
+        if (logId.orElse(0) != 0 && applied.isOfOtherLog(logId.getAsLong())) { // 0 until the sender has applied a batch
+            return false;
+        }
         if (!own.isHalted()
                 && own.hasStarted()
                 && rules.isOfThisGroup(header)
-                && RaftHeader.hasLogId(header, logId.getAsLong())) {
+                && logId.equals(OptionalLong.of(applied.logId()))) {
             contradiction
                     .get()
                     .ifPresent(entry ->

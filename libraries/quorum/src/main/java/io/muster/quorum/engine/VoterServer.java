@@ -110,10 +110,7 @@ final class VoterServer implements AutoCloseable {
                         VoterTls.accept(
                                 security,
                                 builder.executor(SharedThreads.BLOCKING)
-                                        .intercept(new RaftSteps(
-                                                rules,
-                                                own,
-                                                () -> machine.image().logId()))
+                                        .intercept(new RaftSteps(rules, own, machine::image))
                                         .intercept(traffic)
                                         .intercept(guard)
                                         .addTransportFilter(traffic)));

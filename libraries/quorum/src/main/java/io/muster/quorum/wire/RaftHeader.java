@@ -1,5 +1,6 @@
 package io.muster.quorum.wire;
 
+import java.util.OptionalLong;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
@@ -33,9 +34,11 @@ public final class RaftHeader {
                 .build();
     }
 
-    /** False if the sender has another log, or does not say, as 0.6.0. */
-    public static boolean hasLogId(RaftRpcRequestProto header, long logId) {
-        return header.getUnknownFields().getField(LOG_ID).getFixed64List().contains(logId);
+    /** Empty if the sender does not say, as 0.6.0. */
+    public static OptionalLong logId(RaftRpcRequestProto header) {
+        return header.getUnknownFields().getField(LOG_ID).getFixed64List().stream()
+                .mapToLong(id -> id)
+                .findFirst();
     }
 
     /** The header of a new request. */

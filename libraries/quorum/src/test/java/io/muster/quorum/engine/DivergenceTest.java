@@ -4,15 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.muster.metadata.record.LogCodec;
 import io.muster.quorum.engine.QuorumHarness.Node;
 import io.muster.quorum.files.RatisLogReader;
+import io.muster.quorum.wire.ProtobufBridge;
 import io.muster.task.SharedThreads;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -95,5 +99,23 @@ class DivergenceTest {
 
         assertThat(node.log.halt()).isEmpty();
         assertThat(second.append(entry(second, 2), 2, entry(second, 3))).isEqualTo(3);
+    }
+
+    @Test
+    void theLeaderOfAnotherLogIsIgnored() {
+        var batch = QuorumHarness.batchAt(0, 1, QuorumHarness.cluster());
+        var data = ProtobufBridge.toRatis(LogCodec.entry(LogCodec.FIRST_LEVEL, 1, List.of(batch)));
+        var founding = LogEntryProto.newBuilder()
+                .setTerm(1)
+                .setIndex(3)
+                .setStateMachineLogEntry(StateMachineLogEntryProto.newBuilder().setLogData(data))
+                .build();
+        first.append(entry(first, 2), 3, founding);
+        awaitApplied(3);
+
+        assertThatThrownBy(() -> second.ofLog(7).offer(founding, 4, entry(second, 4)))
+                .hasMessage("no reply");
+
+        assertThat(first.append(founding, 4, entry(first, 4))).isEqualTo(4);
     }
 }
