@@ -70,10 +70,10 @@ public interface Ownership {
     boolean awaitValid(Duration timeout) throws InterruptedException;
 
     /**
-     * Runs {@code action} on this thread if the ownership is valid now. A planned hand-over of a leased partition waits until the
+     * Runs {@code action} on this thread if the ownership is valid now. The next ownership of a leased partition waits until the
      * running actions have ended; a {@linkplain io.muster.Muster#close stop} waits five minutes. For a token-fenced partition, only balancing
-     * waits beyond the release timeout. An expired lease does not wait, so an action that is longer than the lease can
-     * overlap with the next owner after a failure.
+     * waits beyond the release timeout. The successor of a fenced broker does not wait, so an action that is longer than the lease can
+     * overlap with it.
      *
      * <p>This never blocks between actions of under a second. After a longer one, it may wait for up to a second while balancing takes the
      * partition. Call other partitions outside the guard: two that move at once would wait for each other.
@@ -95,7 +95,7 @@ public interface Ownership {
 
     /**
      * An alternative to {@link #guard} for frameworks with separate before and after hooks: a hand-over waits until the hold is closed. Always
-     * close it, from any thread; closing is idempotent. It blocks only where {@code guard} would, so event loops can use it for requests.
+     * close it, also if {@code lead} throws, from any thread; closing is idempotent. It blocks only where {@code guard} would, so event loops can use it for requests.
      *
      * @throws NotOwnerException if the ownership is not valid
      */
@@ -110,7 +110,8 @@ public interface Ownership {
 
     /**
      * Gives up this partition because this broker can no longer lead it, for example after a link or device failure. The ownership becomes
-     * invalid immediately, {@link Workload#release} is called, and another broker leads. If the ownership is already permanently invalid, this
+     * invalid immediately, {@link Workload#release} is called, and another broker leads. If the ownership was valid, that broker does not
+     * wait for its guarded actions beyond the release timeout. If it is already permanently invalid, this
      * only keeps {@code release} from waiting for the running actions.
      *
      * <p>It counts as a failure to lead, as if {@link Workload#lead} had thrown several times. The replica of a replicated partition also leaves

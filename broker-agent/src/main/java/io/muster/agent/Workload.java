@@ -151,8 +151,8 @@ public interface Workload {
      * <p>Balancing calls this after the running guarded actions, or after the larger of the release timeout and {@code shutdown.timeout.ms}. A stop or a drain of a leased
      * resource waits up to 500 ms for them, so this method can still cancel a long one. In all other cases, actions may still be running.
      *
-     * <p>The next leader starts when this method has returned and the last guarded action has finished. In a planned hand-over of a leased
-     * partition, it waits five minutes for this method. Otherwise it waits for the resource's release timeout
+     * <p>The next leader starts when this method has returned and the last guarded action has finished. For a leased
+     * partition, it waits five minutes for this method. For a token-fenced one, or after an override (docs/ownership.md), it waits for the resource's release timeout
      * ({@code broker.release.timeout.ms} unless set), and then for at most one lease. Other partitions are not affected.
      *
      * @param ownership the one given to {@link #lead}

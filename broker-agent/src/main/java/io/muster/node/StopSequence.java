@@ -5,6 +5,7 @@ import io.muster.config.BrokerKeys;
 import io.muster.logging.SafeLogger;
 import io.muster.node.config.NodeConfig;
 import io.muster.node.voter.VoterRole;
+import io.muster.rpc.v1.VoterHalt;
 import io.muster.task.Threads;
 import io.muster.task.Waits;
 import java.time.Duration;
@@ -144,6 +145,9 @@ record StopSequence(
      */
     private void stopAgent(boolean graceful, Duration timeout) {
         if (agent != null) {
+            if (voter != null && voter.halt().filter(VoterHalt::getFilesLost).isPresent()) {
+                agent.expectNoController();
+            }
             agent.close(graceful, timeout, this::waitsForWork);
         }
     }

@@ -41,12 +41,12 @@ class ClockStepTest {
     void duringARunAndBetweenTwo(int seconds) {
         for (Timetable timetable : new Timetable[] {new CalendarTimetable(new Hourly()), new PauseTimetable(HOUR)}) {
             LedJob job = new LedJob(FakeOwnership.of("report", 0, 7), timetable, null, clock, asked -> {});
-            job.open(null);
+            job.open();
             assertThat(job.untilDue()).isZero();
             LedJob.Started run = job.begin();
 
             error.updateAndGet(now -> now.plusSeconds(seconds));
-            job.ended(job, run, job.after(run, null));
+            job.ended(job.after(run, null));
             assertThat(job.untilDue()).isCloseTo(HOUR, Duration.ofSeconds(30));
 
             error.updateAndGet(now -> now.plusSeconds(seconds));

@@ -3,7 +3,10 @@ package io.muster.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
+import io.muster.agent.Ownership;
+import io.muster.agent.Workload;
 import io.muster.client.Answers;
 import io.muster.client.MusterAdmin;
 import io.muster.client.status.StatusWatch;
@@ -19,6 +22,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -83,6 +88,32 @@ class DeletedFilesTest {
             assertThat(backup.resource("orders")).isPresent();
             await().during(BRIEFLY).until(() -> cluster.led() == 9);
             assertThat(cluster.failures).isEmpty();
+        }
+    }
+
+    @Test
+    void aStopDoesNotWaitForASaveThatCannotCommit() throws Exception {
+        try (LocalCluster cluster = new LocalCluster(dir, 1, 0)) {
+            var owner = new CompletableFuture<Ownership>();
+            Workload workload = new Workload() {
+                @Override
+                public void lead(Ownership ownership) {
+                    owner.complete(ownership);
+                }
+
+                @Override
+                public void release(Ownership ownership, Duration timeLeft) {}
+            };
+            cluster.start(1, workload, exit -> cluster.failures.put(1, exit), Map.of());
+            cluster.awaitUnfenced();
+            cluster.create("cursor", 1, 1);
+            Ownership ownership = owner.get();
+            FileTree.delete(cluster.node(1).config().logDir());
+            var save = ownership.saveCheckpoint(new byte[1]).toCompletableFuture();
+
+            assertTimeoutPreemptively(SOON, () -> cluster.stop(1));
+
+            await().atMost(SOON).until(save::isCompletedExceptionally);
         }
     }
 

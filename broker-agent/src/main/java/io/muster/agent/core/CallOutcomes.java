@@ -8,11 +8,13 @@ import io.muster.agent.core.port.AgentListener;
 import io.muster.agent.core.port.Callback;
 import io.muster.agent.core.port.CallbackKind;
 import io.muster.agent.core.port.OwnershipHandle;
+import io.muster.agent.core.replica.Grant;
 import io.muster.agent.core.replica.LocalReplica;
 import io.muster.agent.core.replica.ReplicaValidity;
 import io.muster.agent.core.report.Reports;
 import io.muster.agent.core.rollout.FailedPartitions.Kind;
 import io.muster.logging.SafeLogger;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Applies the retry policy to the results of calls, and to the failures that the application declares. Not thread-safe. */
@@ -33,6 +35,7 @@ final class CallOutcomes {
 
     /** @param failure null if the call has succeeded or was cancelled */
     void returned(LocalReplica replica, Callback call, @Nullable Throwable failure, long nowNs) {
+        long failuresBefore = replica.attempts().failures();
         boolean isRetried = switch (call.kind()) {
             case PREPARE, LEAD -> true;
             case REPLICAS_CHANGED ->
@@ -46,6 +49,10 @@ final class CallOutcomes {
             ignore(replica, call.kind(), failure);
         }
         if (call.kind() == CallbackKind.LEAD && failure != null) {
+            // A lead also throws because its ownership has ended.
+            Grant grant = Objects.requireNonNull(replica.grant());
+            grant.leadFailed(replica.attempts().failures() > failuresBefore
+                    && grant.ownership().isValid());
             reportIfGivenUp(replica, nowNs);
         }
     }

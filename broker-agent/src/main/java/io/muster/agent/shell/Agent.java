@@ -551,4 +551,9 @@ public final class Agent implements AutoCloseable {
     public void close() {
         close(true, Duration.ofSeconds(10));
     }
+
+    /** This node's voter has lost its files, so a missing controller may never return. A stop then does not wait for saves. */
+    public void expectNoController() {
+        inbox.add((core, _) -> core.expectNoController());
+    }
 }

@@ -99,67 +99,20 @@ class AgentOptionalMoveTest {
         assertThat(rig.outcomes).containsExactly(ReleaseOutcome.HANDED_OVER);
     }
 
-    private Ownership cancelMove() {
-        rig.apply(rig.log.change("orders", edit -> edit.releasing(NONE).leader(ME)));
-        assertThat(rig.finishCalls()).containsExactly(CallbackKind.LEAD);
-        return rig.owned();
-    }
-
+    /** A controller of 0.6.0 cancels a move that has waited for long. */
     @Test
-    void afterItsCancellationTheBrokerLeadsAgainAndReportsTheAction() {
-        waitingMove();
+    void afterItsCancellationTheNextLeadWaitsForTheAction() {
+        Ownership.Hold action = waitingMove();
 
-        Ownership again = cancelMove();
+        rig.apply(rig.log.change("orders", edit -> edit.releasing(NONE).leader(ME)));
 
-        assertThat(again.epoch()).isGreaterThan(ownership.epoch());
         assertThat(rig.heartbeatsDuring(30_000))
                 .allMatch(heartbeat -> heartbeat.getLongActionsCount() == 1 && heartbeat.getFailedLeadsCount() == 0);
-        assertThat(again.isValid()).isTrue();
-        assertThat(ownership.isValid()).isFalse();
-    }
-
-    @Test
-    void anAnswerThatOvertakesTheCancellationOverridesNothing() {
-        waitingMove();
-        rig.optionalReleases = OptionalReleases.newBuilder()
-                .setOffset(rig.log.image().nextOffset() + 1)
-                .build();
-        rig.passWithLease(1_000);
-
-        assertThat(cancelMove().isValid()).isTrue();
-    }
-
-    @Test
-    void laterHandOversWaitForTheActionOfACancelledOne() {
-        Ownership.Hold action = waitingMove();
-        for (int move = 0; move < 2; move++) {
-            cancelMove();
-            revoke();
-            controllerSays(true);
-            assertThat(acknowledgesWithin(10_000)).isFalse();
-            rig.returnAll();
-            assertThat(acknowledgesWithin(10_000)).isFalse();
-        }
-
+        assertThat(rig.calls).isEmpty();
         action.close();
-        List.copyOf(rig.changed).forEach(changed -> rig.core.ownershipChanged(changed, rig.nowNs));
-
-        assertThat(acknowledgesWithin(100)).isTrue();
-    }
-
-    @Test
-    void aBrokerWhoseReleaseOutlastsTheCancellationIsStuckAndNotOvertaken() {
-        ownership.hold();
-        revoke();
-        controllerSays(true);
-        rig.passWithLease(61_000);
-
-        rig.apply(rig.log.change("orders", edit -> edit.releasing(NONE).leader(ME)));
-
-        assertThat(rig.heartbeatsDuring(10_000))
-                .allMatch(heartbeat -> heartbeat.getFailedLeadsCount() == 0)
-                .flatExtracting(heartbeat -> heartbeat.getStatus().getReplicasList())
-                .anyMatch(replica -> replica.getError().equals("release has not returned"));
+        rig.core.ownershipChanged(rig.changed.getFirst(), rig.nowNs);
+        assertThat(rig.finishCalls()).containsExactly(CallbackKind.LEAD);
+        assertThat(rig.owned().epoch()).isGreaterThan(ownership.epoch());
     }
 
     @Test

@@ -81,17 +81,15 @@ class AgentQuorumEndTest {
     }
 
     @Test
-    void aLongActionIsNoFailureAndContinuesUnderTheNextOwnership() {
+    void aLongActionIsNoFailureAndTheNextOwnershipWaits() {
         rig.leading(1, ME).owned().hold();
         voterExits();
         rig.pass(4_000);
         rig.returnAll();
         rig.renewAfterReconnect();
 
-        rig.passWithLease(5_000);
-        assertThat(rig.calls).as("within the action limit").isEmpty();
-        rig.passWithLease(1_500);
-        assertThat(rig.finishCalls()).containsExactly(CallbackKind.LEAD);
+        rig.passWithLease(60_000);
+        assertThat(rig.calls).isEmpty();
 
         rig.apply(rig.log.change("orders", edit -> edit.leader(NONE).releasing(ME)));
         rig.passWithLease(10);

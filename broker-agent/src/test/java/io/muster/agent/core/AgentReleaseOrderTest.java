@@ -352,22 +352,6 @@ class AgentReleaseOrderTest {
         assertThat(rig.heartbeats()).allMatch(heartbeat -> heartbeat.getBecameUnreadyCount() == 0);
     }
 
-    /** A controller of 0.3.0 does not know the action limit. */
-    @Test
-    void aMoveThatIsCancelledDuringTheWaitReleasesAndLeadsAgain() {
-        beginAction(OwnershipMode.LEASED);
-        revoke(Cause.BALANCE);
-        rig.passWithLease(5_000);
-
-        rig.apply(rig.log.change("orders", edit -> edit.releasing(NONE).leader(ME)));
-
-        answer(Cause.MOVE);
-        rig.passWithLease(900);
-
-        assertThat(rig.finishCalls()).containsExactly(CallbackKind.RELEASE, CallbackKind.LEAD);
-        assertThat(rig.owned().epoch()).isGreaterThan(ownership.epoch());
-    }
-
     @Test
     void theControllerLearnsAtOnceThatTheActionsHaveEnded() {
         beginAction(OwnershipMode.LEASED);

@@ -65,14 +65,13 @@ class AgentRunInterruptTest {
     }
 
     @Test
-    void aRunContinuesUnderTheNextOwnershipAfterAShortLapse() {
+    void aRunContinuesAfterAShortLapseAndTheNextOwnershipWaits() {
         rig.leading(1, ME, 2);
-        Ownership lapsed = beginRun();
+        beginRun();
 
         lapseBriefly();
 
-        assertThat(rig.finishCalls()).containsExactly(CallbackKind.RELEASE, CallbackKind.LEAD);
-        assertThat(rig.owned()).isNotSameAs(lapsed).matches(next -> next.epoch() == lapsed.epoch());
+        assertThat(rig.finishCalls()).containsExactly(CallbackKind.RELEASE);
         assertThat(rig.heartbeatsDuring(30_000)).allMatch(heartbeat -> heartbeat.getFailedLeadsCount() == 0);
         revoke();
         rig.passWithLease(10);
@@ -80,7 +79,7 @@ class AgentRunInterruptTest {
         assertThat(rig.heartbeatsDuring(30_000)).allMatch(heartbeat -> heartbeat.getReleasedCount() == 0);
         assertThat(interrupts).isEmpty();
         rig.pass(3_000);
-        assertThat(interrupts).as("the next ownership can interrupt it").hasSize(1);
+        assertThat(interrupts).as("a longer lapse").hasSize(1);
     }
 
     @Test

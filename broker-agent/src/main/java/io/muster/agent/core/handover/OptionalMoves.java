@@ -14,7 +14,7 @@ import java.util.Set;
 public final class OptionalMoves {
     private final Set<PartitionKey> optional = new HashSet<>();
     private final Set<PartitionKey> draining = new HashSet<>();
-    /** A hand-over that leaves the list may have been cancelled. Only an image with the offset of that answer tells. */
+    /** A hand-over that leaves the list may have been cancelled by a controller of 0.6.0. Only an image with the offset of that answer tells. */
     private final Map<PartitionKey, Long> unlistedAt = new HashMap<>();
     /** The answer covers every revoke below this offset. */
     private long offset = Long.MAX_VALUE;

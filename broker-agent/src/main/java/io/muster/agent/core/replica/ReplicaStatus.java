@@ -46,8 +46,11 @@ public final class ReplicaStatus {
 
     private static boolean waits(LocalReplica replica) {
         if (replica.isReleasing()) {
-            // The controller reports a hand-over that waits.
-            return !replica.target().releases() || replica.isAbandoned();
+            // The controller reports an ownership that is still awaited. A slow lead is reported whether or not its
+            // ownership is closed.
+            boolean isSlow = replica.phase() == ReplicaPhase.STARTING
+                    || Objects.requireNonNull(replica.grant()).hasOverdueCall();
+            return replica.isAbandoned() || (isSlow && !replica.target().releases());
         }
         return replica.isAssigned() && replica.phase() != ReplicaPhase.LEADING;
     }
