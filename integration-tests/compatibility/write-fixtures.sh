@@ -114,7 +114,7 @@ if ((level >= 2)); then
     stop 4
     admin brokers remove 4 --reason retired
     admin brokers free-id 4
-    admin resources alter orders --partitions 5
+    admin resources alter orders --partitions 5 --accept-remap
     admin resources alter orders --property owner=shop --weight 200 --replacement-delay 1h
     admin partitions reassign orders/0 --replicas 3,2
     admin brokers set 3 --capacity 150

@@ -68,7 +68,8 @@ class OperatorToolsTest {
         assertThat(muster("balance pause").code()).isZero(); // a move would outdate the plan
         cluster.create("store", ResourceSpec.of(2, 1).durable());
         String grow = "resources alter store --partitions ";
-        assertThat(muster("resources alter orders --partitions 3").code()).isZero();
+        assertThat(muster("resources grow store --partitions 3").err())
+                .contains("a pause does not make its growth safe");
 
         assertThat(muster(grow + "3").err()).contains(grow + "3 --accept-remap");
         assertThat(muster(grow + "3 --dry-run").err()).contains("--accept-remap");

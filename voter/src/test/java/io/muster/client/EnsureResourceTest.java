@@ -131,19 +131,29 @@ class EnsureResourceTest {
     }
 
     @Test
-    void onlyAStatelessResourceGrowsWithoutConsent() {
+    void aServedResourceGrowsOnlyWithConsent() {
         try (MusterAdmin admin = connect(SOON)) {
             Answers.await(admin.applyResource("cache", ResourceSpec.of(2, 1)));
-            assertThat(Answers.await(admin.applyResource("cache", ResourceSpec.of(5, 1)))
-                            .getPartitions())
+            ResourceSpec larger = ResourceSpec.of(5, 1).weighing(200);
+            assertThatThrownBy(() -> Answers.await(admin.applyResource("cache", larger)))
+                    .hasMessageContaining("muster resources grow cache");
+            assertThat(Answers.await(admin.describeResource("cache"))
+                            .getResource()
+                            .getWeight())
+                    .isEqualTo(100);
+            assertThat(Answers.await(admin.applyResource("cache", larger, true)).getPartitions())
                     .isEqualTo(5);
+            assertThat(Answers.await(admin.growResource("cache", 6, true))
+                            .getResource()
+                            .getPartitions())
+                    .isEqualTo(6);
 
             Answers.await(admin.applyResource("store", ResourceSpec.of(2, 1).durable()));
             assertThatThrownBy(() -> Answers.await(
                             admin.applyResource("store", ResourceSpec.of(5, 1).durable())))
-                    .hasMessageContaining("setAcceptRemap(true)");
+                    .hasMessageContaining("acceptsRemap");
             assertThatThrownBy(() -> Answers.await(admin.growResource("store", 5)))
-                    .hasMessageContaining("setAcceptRemap(true)");
+                    .hasMessageContaining("acceptsRemap");
         }
     }
 

@@ -74,7 +74,7 @@ record Events(LocalMembers cluster, Timings timings) {
             case RESOURCES, PARTITIONS -> {
                 ofEach(
                         "growth",
-                        name -> admin.growResource(name, 2 * cluster.spec().partitions()),
+                        name -> admin.growResource(name, 2 * cluster.spec().partitions(), true),
                         2 * cluster.size);
                 ofEach("deletion", admin::deleteResource, 0);
                 ofEach("creation", name -> admin.ensureResource("new-" + name, cluster.spec()), cluster.size);

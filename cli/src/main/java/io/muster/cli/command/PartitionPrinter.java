@@ -87,6 +87,7 @@ public final class PartitionPrinter {
                         : "waiting for an eligible broker to join";
             case PLACEMENT -> "waiting a few seconds for broker " + awaited(p) + ", then moving to another broker";
             case RESUMPTION -> "its resource is paused";
+            case DELETION -> "its resource is being deleted";
             case WAITS_FOR_NOTHING, RELEASE_OF_OWNER, RELEASE_BY_OPERATOR, UNRECOGNIZED -> "";
         };
     }

@@ -59,9 +59,9 @@ public interface Evidence {
         return 0;
     }
 
-    /** True if the former leader has been releasing the partition for over a second. */
-    default boolean isSlowToRelease(PartitionState partition) {
-        return false;
+    /** For how long the owner has reported that it is releasing the partition; 0 if unknown. */
+    default long releasingMs(PartitionState partition) {
+        return 0;
     }
 
     /** True if the old owner has reported that its guarded actions have ended, and that it has time for another release. */

@@ -8,11 +8,13 @@ import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.resource.Resource;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.StreamSupport;
 
 /**
  * Goes on with resources whose creation or deletion stands still: the controller that began it is gone, or one of its pieces was
- * lost. Not thread-safe.
+ * lost. Completes a deletion as soon as its owners have released the resource. Not thread-safe.
  */
 final class ResourceDuty {
     private static final SafeLogger LOG = SafeLogger.of(ResourceDuty.class);
@@ -36,7 +38,10 @@ final class ResourceDuty {
     }
 
     void run(MetadataImage committed, long nowNs) {
-        if (nextNs(committed) - nowNs > 0) {
+        released(committed).stream()
+                .filter(resource -> backOff.isDue(resource.id(), nowNs))
+                .forEach(resource -> goOn(resource, nowNs));
+        if (nextNs - nowNs > 0 || !isAnyIncomplete(committed)) {
             return;
         }
         nextNs = nowNs + PAUSE_NS;
@@ -45,11 +50,27 @@ final class ResourceDuty {
             long id = resource.id();
             Integer before = seen.get(id);
             boolean standsStill = before != null && before == resource.partitions();
-            if (standsStill && backOff.isDue(id, nowNs)) {
+            // Balancing revokes what is left of a deletion that waits.
+            if (standsStill && !committed.isDeletionWaiting(resource) && backOff.isDue(id, nowNs)) {
                 goOn(resource, nowNs);
             }
         }
         seen = now;
+    }
+
+    private List<Resource> released(MetadataImage image) {
+        return !isAnyIncomplete(image)
+                ? List.of()
+                : StreamSupport.stream(image.incompleteResources().spliterator(), false)
+                        .filter(resource -> resource.isShrinking()
+                                && resource.isPaused()
+                                && !backOff.isInProgress(resource.id())
+                                && !image.hasLeasedOwner(resource))
+                        .toList();
+    }
+
+    private static boolean isAnyIncomplete(MetadataImage image) {
+        return image.incompleteResources().iterator().hasNext();
     }
 
     private static Map<Long, Integer> sizes(MetadataImage image) {
@@ -70,6 +91,8 @@ final class ResourceDuty {
 
     /** When to look next; never while every resource is complete. */
     long nextNs(MetadataImage committed) {
-        return committed.incompleteResources().iterator().hasNext() ? nextNs : Long.MAX_VALUE;
+        return released(committed).stream()
+                .mapToLong(resource -> backOff.untilNs(resource.id(), nextNs - PAUSE_NS))
+                .reduce(isAnyIncomplete(committed) ? nextNs : Long.MAX_VALUE, Math::min);
     }
 }

@@ -33,11 +33,17 @@ public final class WaitingMoves {
         List<PartitionState> waiting = observation.waitingHandOvers(LONG_WAIT_MS);
         return waiting.stream()
                 .max(Comparator.comparingLong(observation::releasingMs))
-                .map(first -> "The hand-over of " + Sentences.some(List.of(first.name()), waiting.size())
-                        + " waits for broker " + first.releasing() + ", where " + runningWork(observation, first)
-                        + ". The next owner starts when it ends. If it hangs, run 'muster brokers fence "
-                        + first.releasing() + "', which moves all its partitions until you unfence it.")
+                .map(first -> cause(first) + " of " + Sentences.some(List.of(first.name()), waiting.size())
+                        + " waits for broker " + first.owner() + ", where " + runningWork(observation, first)
+                        + ". If it hangs, run 'muster brokers fence " + first.owner()
+                        + "', which moves all its partitions until you unfence it.")
                 .orElse("");
+    }
+
+    private static String cause(PartitionState state) {
+        return state.resource().isShrinking()
+                ? "The deletion"
+                : state.isHandingOver() ? "The hand-over" : "The next ownership";
     }
 
     private static String runningWork(Observation observation, PartitionState state) {

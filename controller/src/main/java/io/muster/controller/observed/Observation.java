@@ -21,7 +21,6 @@ import io.muster.rpc.v1.PrepareProgress;
 import io.muster.rpc.v1.ReplicaStatus;
 import io.muster.rpc.v1.ReplicaStatus.State;
 import io.muster.rpc.v1.RolloutStatus;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
@@ -38,7 +37,6 @@ import org.roaringbitmap.RoaringBitmap;
  */
 public final class Observation implements Evidence {
     private static final long VITALS_EXPIRY_NS = 60_000_000_000L;
-    private static final long SLOW_RELEASE_MS = 1_000;
 
     private final MetadataImage image;
     private final ObservedStatus source;
@@ -111,38 +109,34 @@ public final class Observation implements Evidence {
     }
 
     @Override
-    public boolean isSlowToRelease(PartitionState partition) {
-        return releasingMs(partition) >= SLOW_RELEASE_MS;
-    }
-
-    /** How long the old owner in a hand-over has reported the same state; 0 if unknown. */
     public long releasingMs(PartitionState partition) {
-        ReplicaConditions.Detail detail = broker(partition.releasing())
+        ReplicaConditions.Detail detail = broker(partition.owner())
                 .conditions()
                 .of(partition.resource().id())
                 .detail(partition.partition());
         return detail == null ? 0 : (nowNs - detail.sinceNs()) / 1_000_000;
     }
 
-    /** True if a hand-over waits for the callbacks or guarded actions of an owner that is running and has its lease. */
+    /** True if the next ownership waits for the callbacks or guarded actions of an owner that is running and has its lease. After a lapse, that is the leader. */
     boolean waitsForOwner(PartitionState partition) {
-        if (!partition.isHandingOver()) {
+        if (partition.owner() == PartitionState.NONE) {
             return false;
         }
-        ObservedBroker owner = broker(partition.releasing());
+        ObservedBroker owner = broker(partition.owner());
         // An owner that has applied the whole log and reports nothing has released it, and only the commit of that is
         // missing.
         boolean hasReleased = owner.isSteady(partition) && owner.report().offset() >= image.nextOffset();
         return !owner.isFenced() && !owner.lacksLease() && owner.state(partition) == State.RELEASING && !hasReleased;
     }
 
-    /** The hand-overs that have waited for such an owner for at least {@code ms}. */
+    /** The partitions that have waited for such an owner for at least {@code ms}. */
     public List<PartitionState> waitingHandOvers(long ms) {
-        List<PartitionState> releasing = new ArrayList<>();
-        for (Broker owner : image.brokers()) {
-            image.work(owner.id()).releasing().forEachRemaining((int slot) -> releasing.add(image.partitionAt(slot)));
-        }
+        RoaringBitmap releasing = new RoaringBitmap();
+        image.brokers()
+                .forEach(owner -> releasing.or(broker(owner.id()).conditions().slots(image, State.RELEASING::equals)));
         return releasing.stream()
+                .filter(image::isUsed)
+                .mapToObj(image::partitionAt)
                 .filter(partition -> releasingMs(partition) >= ms && waitsForOwner(partition))
                 .toList();
     }

@@ -80,13 +80,14 @@ public final class ClusterPlan {
         for (PartitionGroup group : PartitionGroup.of(image)) {
             ReplicaTable table = new ReplicaTable(group, brokers);
             boolean isApart = !separation.neighbours(group.resource().id()).isEmpty();
+            boolean isResizing = !group.resource().isComplete() && !image.isDeletionWaiting(group.resource());
             for (int p = 0; p < group.size(); p++) {
                 PartitionState state = current.apply(group.slot(p));
                 table.fill(p, state);
                 if (isApart) {
                     table.avoid(p, separation.avoided(state, current, brokers));
                 }
-                if (!group.resource().isComplete() || !budget.admits(state) || brokers.hasLeaderWithoutData(state)) {
+                if (isResizing || !budget.admits(state) || brokers.hasLeaderWithoutData(state)) {
                     table.freeze(p);
                 }
             }

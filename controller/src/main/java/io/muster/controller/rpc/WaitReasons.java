@@ -22,7 +22,7 @@ final class WaitReasons {
         if (state.isHandingOver()) {
             info.setWaitsFor(WaitsFor.RELEASE_OF_OWNER).addWaitsForBrokers(state.releasing());
         } else if (state.resource().isPaused()) {
-            info.setWaitsFor(WaitsFor.RESUMPTION);
+            info.setWaitsFor(state.resource().isShrinking() ? WaitsFor.DELETION : WaitsFor.RESUMPTION);
         } else if (image.isParked(state.slot())) {
             info.setWaitsFor(WaitsFor.RELEASE_BY_OPERATOR);
         } else if (state.resource().isDurable()) {

@@ -16,6 +16,7 @@ import io.muster.controller.decide.membership.UnfenceBroker;
 import io.muster.controller.decide.membership.WithdrawLeases;
 import io.muster.controller.decide.operation.AdvanceOperations;
 import io.muster.controller.decide.operation.ChangeOperation;
+import io.muster.controller.decide.resource.AlterResource;
 import io.muster.controller.decide.resource.CreateResource;
 import io.muster.controller.decide.suspicion.Parking;
 import io.muster.controller.placement.AllocationLimits;
@@ -39,6 +40,7 @@ import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.resource.LoadSteps;
 import io.muster.metadata.image.resource.Resource;
 import io.muster.metadata.record.LogCodec;
+import io.muster.rpc.v1.AlterResourceRequest;
 import io.muster.rpc.v1.ChangeOperationRequest;
 import io.muster.rpc.v1.CreateResourceReply;
 import io.muster.rpc.v1.CreateResourceRequest;
@@ -431,5 +433,15 @@ public final class Decider {
         ImageLoader loader = new ImageLoader(ImageWriter.header(image()));
         ImageWriter.write(image(), loader::add);
         return loader.finish();
+    }
+
+    /** Pauses a resource and lets its owners release it, so that its deletion does not wait. */
+    public void release(String name) {
+        run(AlterResource.of(
+                AlterResourceRequest.newBuilder().setName(name).setPaused(true).build()));
+        while (image.hasLeasedOwner(image.resource(name).orElseThrow())) {
+            balance();
+            agentsWork();
+        }
     }
 }

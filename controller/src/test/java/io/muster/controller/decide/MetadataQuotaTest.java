@@ -55,7 +55,7 @@ class MetadataQuotaTest {
                 .setTraits(BrokerTraitsRecord.newBuilder().setBrokerId(1).setRack("r"));
         for (Command<?> growth : List.<Command<?>>of(
                 new CreateResource(tenant("b")),
-                AlterResource.of(alter().setPartitions(5).build()),
+                AlterResource.of(alter().setPartitions(5).setAcceptRemap(true).build()),
                 AlterResource.of(alter().setReplicas(3).build()),
                 AlterResource.of(alter().putProperties("new", "v").build()),
                 new SetTraits(rack.build()))) {
@@ -81,6 +81,9 @@ class MetadataQuotaTest {
                 new DeleteResource(
                         DeleteResourceRequest.newBuilder().setName("a").build()))) {
             assertThat(decide(command, 0).isEmpty()).as(command.name()).isFalse();
+            if (command instanceof DeleteResource) {
+                decider.release("a");
+            }
             decider.run(command);
         }
         assertThat(decider.image().sizeBytes()).isEqualTo(4 * oneBroker);

@@ -60,6 +60,7 @@ class ExplanationTest {
         decider.run(new AlterResource(AlterResourceRequest.newBuilder()
                 .setName("orders")
                 .setPartitions(24)
+                .setAcceptRemap(true)
                 .build()));
         decider.settle();
         assertThat(of(0).answer(3).getReason()).contains("It has 12 replicas of orders, and its fair share is 12");

@@ -251,7 +251,8 @@ class ForecastTest {
     void onlyGrowthWarnsThatKeysMove() {
         cluster("a", "b");
         decider.create("keyed", 4, 1);
-        AlterResourceRequest.Builder alter = AlterResourceRequest.newBuilder().setName("keyed");
+        AlterResourceRequest.Builder alter =
+                AlterResourceRequest.newBuilder().setName("keyed").setAcceptRemap(true);
 
         assertThat(forecast(Supposition.newBuilder().setAlteration(alter.setPartitions(5)))
                         .getNotesList())

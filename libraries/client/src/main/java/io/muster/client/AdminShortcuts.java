@@ -53,7 +53,7 @@ public sealed interface AdminShortcuts permits MusterAdmin {
     /** See {@link MusterAdmin#deleteResource(DeleteResourceRequest)}. */
     CompletionStage<ChangeReply> deleteResource(DeleteResourceRequest request);
 
-    /** Deletes a resource and its partitions. */
+    /** Deletes a resource and its partitions, when the owners of a leased one have released them. */
     default CompletionStage<ChangeReply> deleteResource(String name) {
         return deleteResource(DeleteResourceRequest.newBuilder().setName(name).build());
     }
@@ -62,13 +62,24 @@ public sealed interface AdminShortcuts permits MusterAdmin {
     CompletionStage<CreateResourceReply> alterResource(AlterResourceRequest request);
 
     /**
-     * Increases the partition count of a stateless resource to {@code total}. Existing keys then map to other partitions. A durable resource
-     * needs the consent of {@link MusterAdmin#alterResource}.
+     * Increases the partition count to {@code total}. Existing keys then map to other partitions, so this fails with FAILED_PRECONDITION unless
+     * the resource is stateless, leased and {@linkplain #setPaused paused}. It waits until the owners have released it.
      */
     default CompletionStage<CreateResourceReply> growResource(String name, int total) {
+        return growResource(name, total, false);
+    }
+
+    /**
+     * Like {@link #growResource(String, int)}.
+     *
+     * @param acceptsRemap true grows any resource at once. A key may then have two owners, and its data does not move.
+     * @since 0.7.0
+     */
+    default CompletionStage<CreateResourceReply> growResource(String name, int total, boolean acceptsRemap) {
         return alterResource(AlterResourceRequest.newBuilder()
                 .setName(name)
                 .setPartitions(total)
+                .setAcceptRemap(acceptsRemap)
                 .build());
     }
 

@@ -48,8 +48,8 @@ final class EnsureResourceCall {
         }
     }
 
-    ResourceInfo apply() {
-        return createOr(this::altered);
+    ResourceInfo apply(boolean acceptsRemap) {
+        return createOr(found -> altered(found, acceptsRemap));
     }
 
     private ResourceInfo createOr(UnaryOperator<ResourceInfo> ifExists) {
@@ -112,6 +112,7 @@ final class EnsureResourceCall {
                 .getResource();
     }
 
+    /** Empty also while the resource is being deleted; its creation then waits. */
     private Optional<ResourceInfo> find(ControllerCall call) {
         return call
                 .ask(stub -> stub.listResources(
@@ -119,13 +120,14 @@ final class EnsureResourceCall {
                 .getResourcesList()
                 .stream()
                 .filter(resource -> resource.getName().equals(name))
+                .filter(resource -> !resource.hasPlannedPartitions() || resource.getPlannedPartitions() > 0)
                 .findFirst();
     }
 
     private ResourceInfo checked(ResourceInfo found) {
         refuseIfAny(
                 spec.differences(found),
-                "'muster resources alter' adds partitions, as does MusterAdmin.applyResource for a stateless resource; for other changes, delete the resource first.");
+                "To add partitions, see 'muster resources grow --help'; for other changes, delete the resource first.");
         List<String> differences = new ResourceChange(found, spec).differences();
         if (!differences.isEmpty()) {
             LOG.warn(
@@ -139,11 +141,20 @@ final class EnsureResourceCall {
         return found;
     }
 
-    private ResourceInfo altered(ResourceInfo found) {
+    private ResourceInfo altered(ResourceInfo found, boolean acceptsRemap) {
         refuseIfAny(spec.unalterable(found), "That cannot be changed; correct the spec, or delete the resource first.");
         ResourceInfo latest = found;
-        for (AlterResourceRequest request : new ResourceChange(found, spec).requests()) {
-            latest = alter(request);
+        List<AlterResourceRequest> requests = new ResourceChange(found, spec).requests();
+        if (requests.size() > 1 && !acceptsRemap) { // a refused growth must leave the policy unchanged
+            ChangeOptions dryRun = options.toBuilder().setDryRun(true).build();
+            var unused = first.next()
+                    .ask(stub -> stub.alterResource(
+                            requests.getLast().toBuilder().setOptions(dryRun).build()));
+        }
+        for (AlterResourceRequest request : requests) {
+            latest = alter(request.toBuilder()
+                    .setAcceptRemap(acceptsRemap && request.hasPartitions())
+                    .build());
         }
         return latest;
     }

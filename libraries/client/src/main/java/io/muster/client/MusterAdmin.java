@@ -165,6 +165,8 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
      * waits. When the timeout expires, it fails with FAILED_PRECONDITION and the number of eligible brokers; nothing was created. Other
      * refusals, such as an invalid name or an exceeded limit, do not wait.
      *
+     * <p>It waits for the end of a deletion of that name, and then fails with OVERLOADED.
+     *
      * <p>It also waits for a controller, and then fails with NOT_CONTROLLER, or with UNKNOWN_OUTCOME if the creation was sent; retry then. It
      * fails at once with UNAVAILABLE if every bootstrap address refuses the connection.
      */
@@ -177,13 +179,23 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
      * the spec leaves out returns to its default, including properties and settings of operators; a paused resource stays paused.
      *
      * <p>Fails with FAILED_PRECONDITION and changes nothing if the spec has fewer partitions, or another state, ownership or replication.
-     * More partitions move keys between partitions. They are added in a second change, so the other settings stay applied if that is refused.
-     * It is always refused for a durable resource, which grows only by {@link #alterResource}.
+     * The same holds for more partitions, unless {@link #growResource(String, int)} would add them.
      *
      * @since 0.2.0
      */
     public CompletionStage<ResourceInfo> applyResource(String name, ResourceSpec spec) {
-        return calls.run(() -> resourceCall(name, spec).apply());
+        return applyResource(name, spec, false);
+    }
+
+    /**
+     * Like {@link #applyResource(String, ResourceSpec)}.
+     *
+     * @param acceptsRemap true adds partitions to any resource, as in {@link #growResource(String, int, boolean)}. That is a second change, so
+     *     the other settings stay applied if it is refused.
+     * @since 0.7.0
+     */
+    public CompletionStage<ResourceInfo> applyResource(String name, ResourceSpec spec, boolean acceptsRemap) {
+        return calls.run(() -> resourceCall(name, spec).apply(acceptsRemap));
     }
 
     EnsureResourcesCall resourcesCall(Map<String, ResourceSpec> specs) {
@@ -203,15 +215,18 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
     }
 
     /**
-     * Changes a resource's partition count, replica count or policy. Adding partitions maps existing keys to other partitions, without their
-     * data. So for a durable resource it fails with FAILED_PRECONDITION, unless the request has {@code setAcceptRemap(true)}.
+     * Changes a resource's partition count, replica count or policy. More partitions need {@code setAcceptRemap(true)}, or a resource that
+     * {@link #growResource(String, int)} accepts.
      */
     @Override
     public CompletionStage<CreateResourceReply> alterResource(AlterResourceRequest request) {
         return calls.change(request, (stub, sent) -> stub.alterResource(sent));
     }
 
-    /** Deletes a resource and its partitions. */
+    /**
+     * Deletes a resource and its partitions. The deletion of a leased resource waits for the guarded actions and the {@code release} of its
+     * owners, so call this outside its guards. If that outlasts the timeout, this fails with OVERLOADED, and the deletion continues.
+     */
     @Override
     public CompletionStage<ChangeReply> deleteResource(DeleteResourceRequest request) {
         return calls.change(request, AdminServiceBlockingStub::deleteResource);
@@ -578,7 +593,11 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
         return backup(file, warning -> SafeLogger.of(MusterAdmin.class).warn("{}", warning));
     }
 
-    /** Like {@link #backup(Path)}, but passes that warning to {@code warnings}. */
+    /**
+     * Like {@link #backup(Path)}, but passes that warning to {@code warnings}.
+     *
+     * @since 0.7.0
+     */
     public CompletionStage<Long> backup(Path file, Consumer<String> warnings) {
         return calls.run(() -> new BackupCall(calls::call, survivors).save(file, warnings));
     }

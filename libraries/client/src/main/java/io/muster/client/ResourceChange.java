@@ -58,7 +58,7 @@ final class ResourceChange {
         return differences;
     }
 
-    /** In the order in which to send them. */
+    /** The change of the policy, and then the growth. */
     List<AlterResourceRequest> requests() {
         return requests;
     }

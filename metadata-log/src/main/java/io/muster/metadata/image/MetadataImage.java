@@ -4,6 +4,7 @@ import static io.muster.metadata.image.InvariantViolation.check;
 
 import com.google.protobuf.ByteString;
 import io.muster.log.v1.Batch;
+import io.muster.log.v1.OwnershipMode;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.broker.RemovedBroker;
 import io.muster.metadata.image.resource.Resource;
@@ -12,6 +13,7 @@ import io.muster.metadata.image.resource.SlotRuns;
 import io.muster.metadata.record.LogCodec;
 import java.util.Comparator;
 import java.util.Optional;
+import java.util.PrimitiveIterator;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -457,6 +459,27 @@ public final class MetadataImage {
     /** False if nobody may be granted a partition of this image, because it is parked or its resource is paused. */
     public boolean mayBeLed(PartitionState state) {
         return !state.resource().isPaused() && !isParked(state.slot());
+    }
+
+    /** True while a broker leads a partition of this leased resource, or has yet to release one. */
+    public boolean hasLeasedOwner(Resource resource) {
+        return resource.ownership() != OwnershipMode.TOKEN_FENCED
+                && (sets.leaderlessIn(resource) < resource.partitions()
+                        || brokerStream().anyMatch(broker -> releases(broker.id(), resource)));
+    }
+
+    private boolean releases(int broker, Resource resource) {
+        for (PrimitiveIterator.OfInt slots = work(broker).releasing(); slots.hasNext(); ) {
+            if (resource.partitionAt(slots.nextInt()) >= 0) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** True while a deletion waits for the owners. That can take hours, so the replicas may move meanwhile. */
+    public boolean isDeletionWaiting(Resource resource) {
+        return resource.isShrinking() && resource.isPaused() && hasLeasedOwner(resource);
     }
 
     public int parkedCount() {

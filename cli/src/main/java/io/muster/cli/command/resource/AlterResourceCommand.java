@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
         name = "alter",
         description = {
             "Change a resource. Omitted options keep their values.",
-            "New partitions get leaders immediately, and existing ones do not move. Replicas are added, removed and "
+            "Adding partitions moves no existing one. Replicas are added, removed and "
                     + "moved gradually, within the balancing limits; 'muster resources describe' shows the progress."
         })
 public final class AlterResourceCommand extends ClusterCommand<CreateResourceReply> {
@@ -36,14 +36,16 @@ public final class AlterResourceCommand extends ClusterCommand<CreateResourceRep
     @Option(
             names = "--partitions",
             paramLabel = "P",
-            description = "New number of partitions; it cannot decrease. Existing keys then map to other partitions. "
-                    + "Cannot be combined with other changes.")
+            description =
+                    "New number of partitions; it cannot decrease. Needs --accept-remap, unless the resource is stateless, leased and paused. "
+                            + "Cannot be combined with other changes.")
     private @Nullable Integer partitions;
 
     @Option(
             names = "--accept-remap",
             description =
-                    "Add partitions to a durable resource, although existing keys then map to partitions that lack their data.")
+                    "Add partitions at once, although existing keys then map to other partitions: a key may have two owners, and its data does not move. "
+                            + "'muster resources grow' is the safe way.")
     private boolean acceptsRemap;
 
     @Option(names = "--replicas", paramLabel = "R", description = "New number of replicas per partition.")

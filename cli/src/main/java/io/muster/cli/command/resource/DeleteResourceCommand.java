@@ -23,7 +23,8 @@ import picocli.CommandLine.Parameters;
         name = "delete",
         description = {
             "Delete a resource and its partitions.",
-            "The brokers delete the data of a durable resource, and checkpoints are lost, so on a terminal this asks first."
+            "The deletion of a leased resource waits until its owners have released it, and continues after --timeout. "
+                    + "The brokers delete the data of a durable resource, and checkpoints are lost, so on a terminal this asks first."
         })
 final class DeleteResourceCommand extends ChangeCommand {
     @Parameters(paramLabel = "NAME", description = "The resource.")

@@ -39,6 +39,7 @@ import picocli.CommandLine.Parameters;
         subcommands = {
             ResourcesCommand.Create.class,
             AlterResourceCommand.class,
+            GrowResourceCommand.class,
             PauseResourceCommand.Pause.class,
             PauseResourceCommand.Resume.class,
             ResourcesCommand.ListAll.class,

@@ -84,14 +84,20 @@ public final class Grants {
     public int parkPaused() {
         int parked = 0;
         for (Resource resource : image.resourceIndex().paused()) {
-            int led = resource.partitions() - image.sets().leaderlessIn(resource);
-            for (int p = 0; p < resource.partitions() && led > 0 && !transitions.isFull(); p++) {
-                PartitionState state = transitions.now(resource.slotOf(p));
-                if (state.leader() != NONE) {
-                    park(state);
-                    parked++;
-                    led--;
-                }
+            parked += parkLed(resource);
+        }
+        return parked;
+    }
+
+    /** Revokes the leaderships of one resource until the batch is full. Returns their number. */
+    public int parkLed(Resource resource) {
+        int led = resource.partitions() - image.sets().leaderlessIn(resource);
+        int parked = 0;
+        for (int p = 0; p < resource.partitions() && parked < led && !transitions.isFull(); p++) {
+            PartitionState state = transitions.now(resource.slotOf(p));
+            if (state.leader() != NONE) {
+                park(state);
+                parked++;
             }
         }
         return parked;

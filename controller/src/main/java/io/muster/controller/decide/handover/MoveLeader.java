@@ -38,6 +38,9 @@ public record MoveLeader(MovePartitionRequest request) implements AdminCommand<C
             return OperatorDecision.nothing("Broker " + to.id() + " already leads " + what);
         }
         Refusal refusal = new Refusal("Leadership of " + what + " cannot go to broker " + to.id());
+        if (before.resource().isShrinking()) {
+            throw refusal.conflict("its resource is being deleted");
+        }
         if (before.resource().isPaused()) {
             throw refusal.conflict("its resource is paused; 'muster resources resume "
                     + before.resource().name() + "' resumes it");

@@ -20,6 +20,10 @@ import org.jspecify.annotations.Nullable;
  * single moves do not pass here. Not thread-safe; lives for one decision.
  */
 public final class PlannedHandOvers {
+    private static final long SLOW_RELEASE_MS = 1_000;
+    /** The default action limit. A partition that is still offered after so long has no actions that wait for the unserved one. */
+    private static final long LONGEST_TURN_MS = 10_000;
+
     private final MetadataImage image;
     private final BrokerIndex brokers;
     private final Neighbours neighbours;
@@ -73,7 +77,7 @@ public final class PlannedHandOvers {
 
     /**
      * Partitions with running actions move one at a time. Two whose actions call each other would otherwise both be unserved, and wait for each
-     * other until the calls time out. A turn ends with the actions, if the owner reports that. A slow one delays only its own resource.
+     * other until the calls time out. A turn ends with the actions, if the owner reports that. A slow one delays only its own resource, and only briefly.
      */
     private boolean hasTurn(PartitionState offered) {
         for (int b = 0; b < brokers.size() && !hasAcceptedOffer; b++) {
@@ -81,7 +85,8 @@ public final class PlannedHandOvers {
                 PartitionState other = image.partitionAt(slots.nextInt());
                 boolean isSameResource =
                         other.resource().id() == offered.resource().id();
-                if ((isSameResource || !isWaiting(other)) && !evidence.hasTurnEnded(other)) {
+                if ((isSameResource ? evidence.releasingMs(other) < LONGEST_TURN_MS : !isWaiting(other))
+                        && !evidence.hasTurnEnded(other)) {
                     return false;
                 }
             }
@@ -165,7 +170,8 @@ public final class PlannedHandOvers {
 
     /** True if the hand-over waits for a long action or a slow release, and so must not delay others. */
     boolean isWaiting(PartitionState handedOver) {
-        return brokers.recentFailures().busy().contains(handedOver.slot()) || evidence.isSlowToRelease(handedOver);
+        return brokers.recentFailures().busy().contains(handedOver.slot())
+                || evidence.releasingMs(handedOver) >= SLOW_RELEASE_MS;
     }
 
     /** The partitions that the broker is about to lead and does not serve yet, apart from stuck ones. */

@@ -17,7 +17,6 @@ import io.muster.controller.placement.rules.ReplacementDelay;
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
-import io.muster.metadata.image.resource.Resource;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -107,7 +106,9 @@ public final class Needs {
 
     private Wait planWait(PartitionState state) {
         // The partition's own copy of its resource does not follow a resize.
-        if (!image.resource(state.resource().id()).map(Resource::isComplete).orElse(false)) {
+        if (!image.resource(state.resource().id())
+                .map(resource -> resource.isComplete() || image.isDeletionWaiting(resource))
+                .orElse(false)) {
             return Wait.RESIZE;
         }
         return state.replicaCount() > state.resource().replicationFactor() ? Wait.CONFIRMATION : Wait.NOTHING;

@@ -122,9 +122,7 @@ public record CreateResource(CreateResourceRequest request) implements AdminComm
     private void checkNameIsFree(MetadataImage image) {
         image.resource(request.getName()).ifPresent(existing -> {
             throw existing.isShrinking()
-                    ? new MusterException(
-                            ErrorCode.OVERLOADED,
-                            "The resource " + existing.name() + " is still being deleted; retry later.")
+                    ? ShrinkResource.notYetDeleted(image, existing)
                     : new MusterException(
                             ErrorCode.ALREADY_EXISTS,
                             "The resource " + existing.name()
@@ -190,7 +188,7 @@ public record CreateResource(CreateResourceRequest request) implements AdminComm
                 .setOwnership(resource.ownership())
                 .setProofOfDeath(resource.policy().proofOfDeath())
                 .setWeight(resource.policy().weight())
-                .setPaused(resource.isPaused())
+                .setPaused(resource.isPaused() && !resource.isShrinking())
                 .setFailures(resource.policy().failures())
                 .setColocatedWith(AffinityChecks.name(image, resource.affinity().colocatedWith()))
                 .setApartFrom(AffinityChecks.name(image, resource.affinity().apartFrom()))

@@ -152,7 +152,7 @@ final class NewPartitions {
         return plan.getReplicasCount() - (resource.planned() - partition) * resource.replicationFactor();
     }
 
-    /** Creates the partitions {@code from} to {@code to} as planned. Who may no longer lead does not lead, and nobody does if a restore has paused the resource. */
+    /** Creates the partitions {@code from} to {@code to} as planned. Who may no longer lead does not lead, and nobody does if the resource is paused. */
     static ResourceSizeRecord step(Resource resource, int from, int to, ResourceSizeRecord plan, BrokerIndex brokers) {
         int width = resource.replicationFactor();
         ResourceSizeRecord.Builder step =

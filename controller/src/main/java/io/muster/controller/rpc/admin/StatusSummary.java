@@ -180,20 +180,27 @@ public final class StatusSummary implements LogListener {
     private static void addResources(Observation observation, ClusterStatus.Builder status) {
         MetadataImage image = observation.image();
         status.setPartitions((int) image.partitionCount()).setResourceCount(image.resourceCount());
-        image.resourceIndex().paused().stream()
+        List<Resource> paused = image.resourceIndex().paused().stream()
+                .filter(resource -> !resource.isShrinking())
+                .toList();
+        paused.stream()
                 .filter(resource -> resource.isDurable() && isUnledSinceRestore(image, resource))
                 .limit(RESOURCES_SHOWN)
                 .forEach(resource -> status.addPausedDurableResources(resource.name()));
-        image.resourceIndex().paused().stream()
+        paused.stream()
                 .filter(resource -> !resource.isDurable() && isUnledSinceRestore(image, resource))
                 .limit(RESOURCES_SHOWN)
                 .forEach(resource -> status.addPausedCheckpointResources(resource.name()));
-        image.resourceIndex().paused().stream()
+        paused.stream()
                 .filter(resource -> !isUnledSinceRestore(image, resource))
                 .limit(RESOURCES_SHOWN)
                 .forEach(resource -> status.addPausedResources(resource.name()));
         List<PartitionState> dormant = Dormancy.partitions(image);
-        status.setPausedPartitions(image.pausedLeaderlessCount()).setDormantPartitions(dormant.size());
+        int deleted = image.resourceIndex().paused().stream()
+                .filter(Resource::isShrinking)
+                .mapToInt(image.sets()::leaderlessIn)
+                .sum();
+        status.setPausedPartitions(image.pausedLeaderlessCount() - deleted).setDormantPartitions(dormant.size());
         dormant.stream()
                 .limit(RESOURCES_SHOWN)
                 .forEach(state -> status.addDormantResources(state.resource().name()));
@@ -206,7 +213,7 @@ public final class StatusSummary implements LogListener {
             ResourceSpread.Builder spread = status.addResourcesBuilder()
                     .setName(resource.name())
                     .setPartitions(resource.partitions())
-                    .setPaused(resource.isPaused())
+                    .setPaused(resource.isPaused() && !resource.isShrinking())
                     .setObserved(observation.sets().counts(resource));
             for (int replicas : replicasByBroker(image, resource, brokers)) {
                 spread.addReplicas(replicas);

@@ -213,8 +213,10 @@ final class HistoryFilter {
             if (resource.name().equals(name)) {
                 applied.before()
                         .resource(name)
-                        .ifPresent(
-                                old -> effects.add(SetPolicy.words(applied.before(), old.policy(), resource.policy())));
+                        .ifPresent(old -> effects.add(
+                                resource.isShrinking()
+                                        ? "is being deleted"
+                                        : SetPolicy.words(applied.before(), old.policy(), resource.policy())));
                 concerns = true;
             }
         }

@@ -123,7 +123,6 @@ class AlteredPolicyTest {
         decider.join(Decider.record(3).toBuilder().setIncarnation("again").build());
         decider.settle();
         assertThat(decider.image().sets().leaderlessCount()).isEqualTo(12);
-        assertThatThrownBy(() -> alter(r -> r.setPartitions(20))).hasMessageContaining("it is paused");
 
         alter(r -> r.setPaused(false));
         assertThat(decider.sentence()).isEqualTo("Resource orders is resumed");

@@ -58,7 +58,8 @@ class ColocationTest {
 
     private CreateResourceReply alter(String name, UnaryOperator<AlterResourceRequest.Builder> change) {
         return decider.run(AlterResource.of(
-                change.apply(AlterResourceRequest.newBuilder().setName(name)).build()));
+                change.apply(AlterResourceRequest.newBuilder().setName(name).setAcceptRemap(true))
+                        .build()));
     }
 
     private void checkTogether() {

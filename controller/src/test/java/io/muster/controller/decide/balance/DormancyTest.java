@@ -155,6 +155,7 @@ class DormancyTest {
     void anOrdinaryResourceOfAJobsNameStaysDeletable() {
         join(3, CodeTags.of("report"));
         decider.create("report", 1, 1);
+        decider.release("report");
         decider.run(deletion("report"));
         assertThat(decider.image().resource("report")).isEmpty();
     }

@@ -111,6 +111,7 @@ class HandledResourcesTest {
         assertThat(DataProblems.leadersWithoutApplication(decider.image()))
                 .contains("Partitions of early are not served", "led by broker 1", "muster resources delete early");
 
+        decider.release("early");
         decider.run(new DeleteResource(
                 DeleteResourceRequest.newBuilder().setName("early").build()));
         create("early", 6, 1, StateKind.STATE_DURABLE);

@@ -161,6 +161,7 @@ class CheckpointsTest {
     @Test
     void aRecreatedResourceHasNoCheckpoint() {
         save(1, "old");
+        decider.release("orders");
         decider.run(new DeleteResource(
                 DeleteResourceRequest.newBuilder().setName("orders").build()));
         decider.create("orders", 2, 2);

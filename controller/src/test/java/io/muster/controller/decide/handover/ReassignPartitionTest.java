@@ -69,6 +69,7 @@ class ReassignPartitionTest {
         }
         decider.settle();
         assertThat(decider.replicas(1)).as("balance goes on").isGreaterThan(5);
+        decider.release("jobs");
         decider.run(new DeleteResource(
                 DeleteResourceRequest.newBuilder().setName("jobs").build()));
         assertThat(decider.image().sets().pinnedCount()).isZero();

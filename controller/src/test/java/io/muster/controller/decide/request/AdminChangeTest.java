@@ -91,6 +91,7 @@ class AdminChangeTest {
     @Test
     void aLateRetryOfADeleteDoesNotDeleteTheNewOne() {
         decider.run(create("t", id("c1")));
+        decider.release("t");
         decider.run(delete("t", id("d1")));
         decider.run(create("t", id("c2")));
         lift(MetadataImage.MAX_KEPT_REQUESTS + 1);
@@ -104,6 +105,7 @@ class AdminChangeTest {
         long sent = decider.image().nextOffset();
         ChangeOptions first = id("d1").toBuilder().setFirstSentOffset(sent).build();
         decider.run(create("t", id("c1")));
+        decider.release("t");
         decider.run(delete("t", first));
         decider.run(create("t", id("c2")));
         lift(MetadataImage.MAX_KNOWN_REQUESTS);

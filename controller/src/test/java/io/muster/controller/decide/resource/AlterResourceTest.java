@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.muster.controller.decide.Command;
 import io.muster.controller.decide.Decider;
 import io.muster.log.v1.FailurePolicy;
+import io.muster.log.v1.OwnershipMode;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.ImageLoader;
 import io.muster.metadata.image.ImageWriter;
@@ -30,7 +31,46 @@ class AlterResourceTest {
         return new AlterResource(AlterResourceRequest.newBuilder()
                 .setName(name)
                 .setPartitions(count)
+                .setAcceptRemap(true)
                 .build());
+    }
+
+    private static AlterResource withoutConsent(String name, int count) {
+        return new AlterResource(
+                partitions(name, count).request().toBuilder().clearAcceptRemap().build());
+    }
+
+    @Test
+    void aLeasedResourceGrowsWithoutConsentOnlyWhenItIsPausedAndReleased() {
+        decider.create("orders", 2, 1);
+        AlterResource grow = withoutConsent("orders", 3);
+        assertThatThrownBy(() -> decider.run(grow))
+                .hasMessageContainingAll("grow orders --partitions 3", "alter orders --partitions 3 --accept-remap");
+
+        decider.run(AlterResource.of(AlterResourceRequest.newBuilder()
+                .setName("orders")
+                .setPaused(true)
+                .build()));
+        decider.balance();
+        assertThatThrownBy(() -> decider.run(grow)).hasMessageContaining("its owners have not released it yet");
+
+        decider.agentsWork();
+        decider.run(grow);
+        assertThat(decider.partitions()).hasSize(3).allMatch(state -> state.owner() == PartitionState.NONE);
+    }
+
+    @Test
+    void aPauseDoesNotMakeTheGrowthOfATokenFencedResourceSafe() {
+        decider.run(new CreateResource(CreateResourceRequest.newBuilder()
+                .setName("ledger")
+                .setPartitions(2)
+                .setReplicas(1)
+                .setOwnership(OwnershipMode.TOKEN_FENCED)
+                .build()));
+        decider.release("ledger");
+
+        assertThatThrownBy(() -> decider.run(withoutConsent("ledger", 3)))
+                .hasMessageContainingAll("token-fenced", "--accept-remap");
     }
 
     private Resource resource(String name) {
@@ -68,11 +108,11 @@ class AlterResourceTest {
                 .setStateKind(StateKind.STATE_DURABLE)
                 .setFailures(FailurePolicy.newBuilder().setReplicated(isReplicated))
                 .build()));
-        AlterResource grow = partitions("store", 3);
+        AlterResource grow = withoutConsent("store", 3);
 
         assertThatThrownBy(() -> decider.run(grow))
-                .hasMessageContainingAll("alter store --partitions 3 --accept-remap", "setAcceptRemap(true)", "0.6.0");
-        decider.run(partitions("store", 2));
+                .hasMessageContainingAll("alter store --partitions 3 --accept-remap", "acceptsRemap");
+        decider.run(withoutConsent("store", 2));
         assertThat(resource("store").partitions()).isEqualTo(2);
 
         decider.run(new AlterResource(
@@ -104,6 +144,7 @@ class AlterResourceTest {
         MetadataImage restored = restored();
         assertThat(restored.resource("a")).isEqualTo(decider.image().resource("a"));
         assertThat(restored.partition(resource("a").id(), 29)).isPresent();
+        decider.release("a");
         decider.run(new DeleteResource(
                 DeleteResourceRequest.newBuilder().setName("a").build()));
         assertThat(decider.image().partitionCount()).isEqualTo(9);
@@ -122,6 +163,7 @@ class AlterResourceTest {
         decider.create("z", 60, 1);
         decider.create("b", 1, 1);
         decider.run(partitions("z", 120));
+        decider.release("z");
         decider.pieceBytes(100);
         Command<ChangeReply> rest = new DeleteResource(
                 DeleteResourceRequest.newBuilder().setName("z").build());

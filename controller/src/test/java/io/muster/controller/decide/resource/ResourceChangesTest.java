@@ -120,6 +120,7 @@ class ResourceChangesTest {
         decider.create("orders", 3, 2);
         refuseCreate("orders", 3, 2, ErrorCode.ALREADY_EXISTS, "orders already exists");
         long epoch = decider.partition("orders", 0).leaderEpoch();
+        decider.release("orders");
         decider.run(new DeleteResource(
                 DeleteResourceRequest.newBuilder().setName("orders").build()));
         assertThat(decider.image().resourceCount()).isZero();

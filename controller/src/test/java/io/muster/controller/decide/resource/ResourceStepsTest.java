@@ -9,6 +9,7 @@ import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.request.AdminChange;
 import io.muster.error.ErrorCode;
 import io.muster.log.v1.CauseKind;
+import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.resource.Resource;
 import io.muster.rpc.v1.ChangeOptions;
 import io.muster.rpc.v1.ChangeReply;
@@ -117,6 +118,7 @@ class ResourceStepsTest {
     @Test
     void aResourceIsDeletedPieceByPieceAndItsNameIsFreeAfterwards() {
         decider.run(creation("orders", 60));
+        decider.release("orders");
         Command<ChangeReply> rest = Objects.requireNonNull(decider.runOnePiece(deletion("orders")));
         assertThat(resource("orders").isShrinking()).isTrue();
         assertThat(decider.partitions()).isNotEmpty().hasSizeLessThan(60);
@@ -128,9 +130,28 @@ class ResourceStepsTest {
     }
 
     @Test
+    void aLeasedResourceKeepsItsPartitionsAndItsNameUntilItsOwnersHaveReleasedIt() {
+        decider.run(creation("orders", 60));
+
+        assertThatThrownBy(() -> decider.run(deletion("orders")))
+                .hasMessageContaining("when its owners have ended their guarded actions");
+
+        assertThat(decider.partitions()).hasSize(60).allMatch(PartitionState::isHandingOver);
+        assertThat(CreateResource.info(decider.image(), resource("orders")).getPaused())
+                .isFalse();
+        assertRefused(decider, creation("orders", 5), ErrorCode.OVERLOADED, "is still being deleted");
+        decider.agentsWork();
+        assertThat(decider.partitions()).allMatch(state -> state.owner() == PartitionState.NONE);
+        decider.run(new ShrinkResource(resource("orders")));
+        assertThat(decider.image().partitionCount()).isZero();
+    }
+
+    @Test
     void oneThatIsDeletedWhileItIsCreatedDoesNotGrowOn() {
         Command<CreateResourceReply> rest = Objects.requireNonNull(decider.runOnePiece(creation("orders", 60)));
-        assertThat(decider.runOnePiece(deletion("orders"))).isNull();
+        Command<ChangeReply> deletion = Objects.requireNonNull(decider.runOnePiece(deletion("orders")));
+        decider.agentsWork();
+        decider.run(deletion);
         // The request was applied, so this is no refusal: a retry is answered from the log.
         assertRefused(decider, rest, ErrorCode.UNKNOWN_OUTCOME, "was deleted while it was being created");
         assertThat(decider.image().incompleteResources()).isEmpty();

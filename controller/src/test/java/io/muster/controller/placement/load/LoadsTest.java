@@ -366,6 +366,7 @@ class LoadsTest {
     void aDeletedPartitionLeavesNoLoadForTheNextInItsPlace() {
         create(10, 1);
         report(p -> 400);
+        decider.release("orders");
         decider.run(new DeleteResource(
                 DeleteResourceRequest.newBuilder().setName("orders").build()));
         create(10, 1);

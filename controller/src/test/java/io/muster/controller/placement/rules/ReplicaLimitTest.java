@@ -119,6 +119,7 @@ class ReplicaLimitTest {
         join(2, 5);
         kill(1);
         assertThat(leaderless()).isEqualTo(5);
+        decider.release("a");
         decider.run(new DeleteResource(
                 DeleteResourceRequest.newBuilder().setName("a").build()));
         decider.run(new GrantLeaderless());

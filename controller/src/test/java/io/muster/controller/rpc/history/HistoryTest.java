@@ -13,6 +13,7 @@ import io.muster.controller.rpc.RpcLimits;
 import io.muster.log.v1.BrokerTraitsRecord;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.OperationKind;
+import io.muster.log.v1.OwnershipMode;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.resource.Resource;
@@ -65,7 +66,12 @@ class HistoryTest {
     }
 
     private void create(String name, int partitions) {
+        create(name, partitions, OwnershipMode.LEASED);
+    }
+
+    private void create(String name, int partitions, OwnershipMode mode) {
         admin.createResource(CreateResourceRequest.newBuilder()
+                .setOwnership(mode)
                 .setName(name)
                 .setPartitions(partitions)
                 .setReplicas(2)
@@ -261,20 +267,35 @@ class HistoryTest {
 
     @Test
     void aResourceThatWasCreatedAgainShowsBothItsLives() {
+        create("ledger", 4, OwnershipMode.TOKEN_FENCED);
         admin.deleteResource(
-                DeleteResourceRequest.newBuilder().setName("orders").build());
-        create("orders", 6);
+                DeleteResourceRequest.newBuilder().setName("ledger").build());
+        create("ledger", 6);
 
-        List<HistoryChange> whole = read(all().setResource("orders"));
+        List<HistoryChange> whole = read(all().setResource("ledger"));
         assertThat(whole.stream().flatMap(c -> c.getEffectsList().stream()))
                 .containsSubsequence(
                         "created with 4 partitions of 2 replicas",
                         "deleted with 4 partitions",
                         "created with 6 partitions of 2 replicas");
-        assertThat(read(all().setResource("orders").setPartition(3)).stream().map(c -> c.getEffects(0)))
+        assertThat(read(all().setResource("ledger").setPartition(3)).stream().map(c -> c.getEffects(0)))
                 .contains("created", "deleted")
                 .endsWith("created");
-        assertThat(read(all().setResource("orders").setPartition(5))).hasSize(1);
+        assertThat(read(all().setResource("ledger").setPartition(5))).hasSize(1);
+    }
+
+    @Test
+    void aDeletionThatWaitsIsNoPause() {
+        assertThat(catchThrowableOfType(
+                        StatusRuntimeException.class,
+                        () -> admin.deleteResource(DeleteResourceRequest.newBuilder()
+                                .setName("orders")
+                                .build())))
+                .hasMessageContaining("still being deleted");
+
+        assertThat(read(all().setResource("orders")).getLast().getEffectsList())
+                .contains("is being deleted")
+                .noneMatch(effect -> effect.contains("paused"));
     }
 
     @Test
