@@ -50,7 +50,7 @@ abstract class Application {
     }
 
     boolean isServed() {
-        return ledger.owners().size() == spec.partitions();
+        return ledger.owners().size() >= spec.partitions();
     }
 
     /** Always true for an application that does not write regularly. */

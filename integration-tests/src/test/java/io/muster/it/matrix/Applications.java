@@ -134,7 +134,7 @@ final class Applications {
         Workload job = Workloads.periodic(
                 node.own(Executors.newScheduledThreadPool(4)),
                 Duration.ofMillis(1),
-                ownership -> ledger.periodicRun(ownership, () -> work(JOB_MS)));
+                ownership -> ledger.guarded(ownership, () -> work(JOB_MS)));
         return ownership -> {
             job.lead(ownership);
             return () -> {

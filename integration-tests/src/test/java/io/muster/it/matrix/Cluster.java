@@ -104,6 +104,17 @@ final class Cluster implements AutoCloseable {
         controller = builder(1).set("process.roles", "controller").join(Application.workload(ownership -> () -> {}));
     }
 
+    /** Restarts the dedicated controller when all leases have expired. */
+    void restartController(Consumer<Muster> stop) {
+        stop.accept(Objects.requireNonNull(controller));
+        await(
+                "no ownership is valid",
+                () -> applications.stream()
+                        .allMatch(each -> each.ledger.owners().isEmpty()));
+        idle(Duration.ofSeconds(2));
+        startController();
+    }
+
     void start(int... ids) {
         for (int id : ids) {
             Muster.Builder builder = builder(id);

@@ -24,6 +24,14 @@ enum Incident implements Experiment {
     LONG_WORK_RESTART_RUN(Demand.LIGHT, () -> LongWork.during(2, Event.RESTART_RUN::happen)),
     LONG_WORK_MOVE(Demand.LIGHT, () -> LongWork.during(2, LongWork::move)),
     LONG_WORK_PAUSE(Demand.LIGHT, () -> LongWork.during(2, LongWork::pause)),
+    /** That work and a guarded action of 20 s, in each other event that closes an ownership. */
+    ONE_OWNER_GAP(Demand.LIGHT, () -> OneOwner.during(cluster -> cluster.restartController(Muster::kill))),
+    ONE_OWNER_VOTER_RESTART(Demand.LIGHT, () -> OneOwner.during(cluster -> cluster.restartController(Muster::close))),
+    ONE_OWNER_CANCELLED_DRAIN(Demand.LIGHT, () -> OneOwner.during(OneOwner::cancelDrain)),
+    ONE_OWNER_RECREATION(Demand.LIGHT, () -> OneOwner.during(OneOwner::recreate)),
+    ONE_OWNER_GROWTH(Demand.LIGHT, () -> OneOwner.during(OneOwner::grow)),
+    /** A drain, while {@code lead} runs that action. */
+    ONE_OWNER_IN_LEAD(Demand.LIGHT, OneOwner::drainDuringLead),
     /** Actions wait for the owners of other partitions, which the drain has revoked too. */
     CALLS_IN_DRAIN(Demand.LIGHT, HandOvers::callsInDrain),
     /** {@code restart run}, while a {@code lead} has been throwing {@code RetryLater} since before the deploy. */

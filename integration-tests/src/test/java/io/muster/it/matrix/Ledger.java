@@ -7,7 +7,6 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
@@ -22,7 +21,9 @@ final class Ledger {
 
     private final Map<Integer, Ownership> owners = new TreeMap<>();
     private final List<Ownership> running = new ArrayList<>();
-    private final Set<Ownership> periodicRuns = ConcurrentHashMap.newKeySet();
+    /** The partition count that each ownership saw in its {@code lead}. */
+    private final Map<Ownership, Integer> counts = new HashMap<>();
+
     private final Map<Ownership, BitSet> states = new HashMap<>();
     private final BitSet acknowledged = new BitSet();
     private final Map<Measure, List<String>> harms = new EnumMap<>(Measure.class);
@@ -44,19 +45,17 @@ final class Ledger {
         Ownership previous = owners.put(ownership.partition().number(), ownership);
         states.put(
                 ownership, (BitSet) states.getOrDefault(previous, new BitSet()).clone());
+        counts.put(ownership, ownership.resource().partitions());
         running.stream()
-                .filter(other -> other.partition().equals(ownership.partition()) && !isContinued(other, ownership))
+                .filter(other -> sharesKeys(other, ownership))
                 .findAny()
                 .ifPresent(other -> overlaps(other, ownership));
     }
 
-    /** A periodic run continues if its lease returns in time, and its node leads again in the same epoch (docs/ownership.md). */
-    private boolean isContinued(Ownership earlier, Ownership next) {
-        return periodicRuns.contains(earlier)
-                && !earlier.equals(next)
-                && earlier.partition().equals(next.partition())
-                && earlier.nodeId() == next.nodeId()
-                && earlier.epoch() == next.epoch();
+    /** Also across a deletion or a growth. */
+    private boolean sharesKeys(Ownership earlier, Ownership next) {
+        return earlier.partition().number() == next.partition().number()
+                || !counts.getOrDefault(earlier, counts.get(next)).equals(counts.get(next));
     }
 
     private void overlaps(Ownership earlier, Ownership next) {
@@ -87,16 +86,6 @@ final class Ledger {
         }));
     }
 
-    /** Like {@link #guarded}, for the run of a periodic job. If it is continued, only an action of the new ownership overlaps it. */
-    void periodicRun(Ownership ownership, Node.Step body) throws Exception {
-        periodicRuns.add(ownership);
-        try {
-            guarded(ownership, body);
-        } finally {
-            periodicRuns.remove(ownership);
-        }
-    }
-
     /** Runs a callback of a hand-over, which the next owner must not overlap either. */
     void during(Ownership ownership, Node.Step callback) throws Exception {
         begin(ownership, System.nanoTime());
@@ -122,10 +111,6 @@ final class Ledger {
     }
 
     private synchronized void begin(Ownership ownership, long arrivedNs) {
-        running.stream()
-                .filter(other -> isContinued(other, ownership))
-                .findAny()
-                .ifPresent(other -> overlaps(other, ownership));
         running.add(ownership);
         long waitedNs = System.nanoTime() - arrivedNs;
         if (waitedNs > BLOCKED_NS) {

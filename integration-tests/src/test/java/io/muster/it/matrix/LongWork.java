@@ -33,7 +33,7 @@ final class LongWork {
         return new Plot(List.of(job(spec), slowRelease, slowBeforeRelease(spec)), 2, LongWork::awaitSubject, event);
     }
 
-    private static void awaitSubject(Cluster cluster) {
+    static void awaitSubject(Cluster cluster) {
         Cluster.await(
                 "the subject leads in each row",
                 () -> cluster.applications.stream()
@@ -100,7 +100,7 @@ final class LongWork {
         }
     }
 
-    private static void setPaused(Cluster cluster, Application row, boolean isPaused) {
+    static void setPaused(Cluster cluster, Application row, boolean isPaused) {
         Answers.await(cluster.admin.alterResource(AlterResourceRequest.newBuilder()
                 .setName(row.name)
                 .setPaused(isPaused)

@@ -19,8 +19,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** One test for each cell. {@code -Dmatrix.events=JOIN,DRAIN} selects events. */
 class MatrixTest {
@@ -113,28 +111,15 @@ class MatrixTest {
         assertThat(application.lostWrites()).isOne();
     }
 
-    @ParameterizedTest
+    @Test
     @Tag("matrix")
-    @CsvSource({"true, 1, false, 0", "true, 1, true, 1", "true, 2, false, 1", "false, 1, false, 1"})
-    void onlyAPeriodicRunContinuesAloneInItsEpoch(boolean isPeriodic, long nextEpoch, boolean nextActs, int overlaps)
-            throws Exception {
+    void theLedgerFindsASecondOwnershipInTheSameEpoch() throws Exception {
         Ledger ledger = new Ledger();
         Ownership first = FakeOwnership.of("planted", 0, 1);
-        Ownership next = FakeOwnership.of("planted", 0, nextEpoch);
-        Node.Step meanwhile = () -> {
-            ledger.led(next);
-            if (nextActs) {
-                ledger.periodicRun(next, () -> {});
-            }
-        };
         ledger.led(first);
 
-        if (isPeriodic) {
-            ledger.periodicRun(first, meanwhile);
-        } else {
-            ledger.guarded(first, meanwhile);
-        }
+        ledger.guarded(first, () -> ledger.led(FakeOwnership.of("planted", 0, 1)));
 
-        assertThat(ledger.harms(Measure.OVERLAPS)).hasSize(overlaps);
+        assertThat(ledger.harms(Measure.OVERLAPS)).hasSize(1);
     }
 }

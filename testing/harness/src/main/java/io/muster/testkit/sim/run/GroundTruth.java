@@ -5,7 +5,10 @@ import static io.muster.metadata.image.PartitionState.NONE;
 import io.muster.agent.Ownership;
 import io.muster.agent.Partition;
 import io.muster.agent.core.port.Callback;
+import io.muster.agent.core.port.CallbackKind;
+import io.muster.agent.core.port.OwnershipHandle;
 import io.muster.agent.core.port.PreparationHandle;
+import io.muster.log.v1.OwnershipMode;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
@@ -291,7 +294,15 @@ final class GroundTruth {
                         : null,
                 nowNs);
         facts.isActing = facts.idle.sample(calls != null && calls.isActing() ? null : true, nowNs) <= REPORTED_NS;
-        BrokerFacts releasing = brokers.get(state.releasing());
+        // After a lapse, the next ownership waits for the leader's own work.
+        Callback running = calls == null ? null : calls.running();
+        boolean isEnding = process != null
+                && calls != null
+                && !serves
+                && (calls.isActing() || led != null || (running != null && running.ownership() != null))
+                && process.core().ownerships().stream()
+                        .noneMatch(open -> open.partition().equals(name));
+        BrokerFacts releasing = isEnding ? leader : brokers.get(state.releasing());
         facts.awaitsOwner = releasing != null
                 && !releasing.isSilent()
                 && !releasing.registered().isFenced();
@@ -339,6 +350,17 @@ final class GroundTruth {
         facts.isStuck =
                 facts.call.sample(led == null && running != null ? Progress.of(running) : null, nowNs) >= STUCK_NS
                         && isSettled
-                        && state.releasing() != id;
+                        && state.releasing() != id
+                        && !isAwaitedAfterLapse(state, running);
+    }
+
+    /** Such a call is reported like a waiting hand-over (docs/ownership.md). */
+    private static boolean isAwaitedAfterLapse(PartitionState state, @Nullable Callback running) {
+        return running != null
+                && running.kind() != CallbackKind.LEAD
+                && running.ownership() instanceof OwnershipHandle handle
+                && handle.refusesActions()
+                && state.leader() == handle.nodeId()
+                && state.resource().ownership() != OwnershipMode.TOKEN_FENCED;
     }
 }

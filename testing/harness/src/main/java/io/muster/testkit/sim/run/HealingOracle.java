@@ -3,21 +3,28 @@ package io.muster.testkit.sim.run;
 import static io.muster.testkit.sim.run.GroundTruth.SECOND;
 
 import io.muster.agent.core.port.CallbackKind;
+import io.muster.controller.decide.membership.SetFence;
 import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.OwnershipMode;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.resource.Resource;
+import io.muster.rpc.v1.SetBrokerFenceRequest;
 import io.muster.testkit.invariant.FailureClass;
+import io.muster.testkit.sim.node.SimBroker;
 import io.muster.testkit.sim.node.SimCluster;
 import io.muster.testkit.sim.node.SimNode;
+import io.muster.testkit.sim.node.SimVoter;
 import io.muster.testkit.sim.rounds.Incident;
 import io.muster.testkit.sim.rounds.NeedsOperator;
 import io.muster.testkit.sim.rounds.Survivors;
+import io.muster.testkit.sim.work.SimData;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +40,8 @@ final class HealingOracle {
     private static final int GRACE_SECONDS = 300;
 
     private static final int PLANNED_RELEASE_SECONDS = 300;
+    /** Health reports a wait after 30 s. */
+    private static final int REPORTED_SECONDS = 45;
 
     /** How long a partition may lack replicas, after its replacement delay and the timeout of a hung {@code prepare}. */
     static final int REPAIR_SECONDS = 180;
@@ -47,7 +56,10 @@ final class HealingOracle {
     private final Map<Integer, Integer> unservedSeconds = new HashMap<>();
     private final Map<Integer, Integer> graceSeconds = new HashMap<>();
     private final Map<Integer, Integer> releaseSeconds = new HashMap<>();
+    private final Map<Integer, Integer> actionSeconds = new HashMap<>();
     private final Map<Integer, Integer> underReplicatedSeconds = new HashMap<>();
+
+    private final Set<Integer> fenced = new HashSet<>();
 
     /** Must be created before the incidents. */
     HealingOracle(SimCluster cluster, List<Incident> incidents, long replacementDelayMs) {
@@ -86,6 +98,10 @@ final class HealingOracle {
                     && graceSeconds.merge(state.slot(), 1, Integer::sum) <= GRACE_SECONDS) {
                 return false;
             }
+            if (awaitsHungAction(state)) {
+                fenceWhenReported(state);
+                return false;
+            }
             if (awaitsHungRelease(state)
                     && releaseSeconds.merge(state.slot(), 1, Integer::sum) <= PLANNED_RELEASE_SECONDS) {
                 return false;
@@ -113,13 +129,45 @@ final class HealingOracle {
         return replicas >= possible;
     }
 
-    /** A planned hand-over of a leased partition waits five minutes for the callbacks of a running owner (docs/hand-overs.md). */
+    /** The next ownership of a leased partition waits five minutes for the callbacks of a running owner (docs/ownership.md). */
     private boolean awaitsHungRelease(PartitionState state) {
         return incidents.contains(Incident.HUNG_RELEASE)
-                && state.isHandingOver()
-                && state.resource().ownership() != OwnershipMode.TOKEN_FENCED
-                && cluster.liveBrokers().contains(state.releasing())
-                && !survivors.isHealthy(state, state.releasing());
+                && ownerOfLeased(state) != null
+                && !survivors.isHealthy(state, state.owner());
+    }
+
+    /** It waits for a guarded action until an operator fences the broker, so the bounds count from then. */
+    private boolean awaitsHungAction(PartitionState state) {
+        SimBroker owner = ownerOfLeased(state);
+        return incidents.contains(Incident.HUNG_GUARDED_ACTION)
+                && owner != null
+                && !fenced.contains(state.owner())
+                && owner.journal().of(SimData.name(state)).isActing();
+    }
+
+    private @Nullable SimBroker ownerOfLeased(PartitionState state) {
+        return state.resource().ownership() != OwnershipMode.TOKEN_FENCED
+                        && cluster.liveBrokers().contains(state.owner())
+                ? cluster.node(state.owner()).broker()
+                : null;
+    }
+
+    private void fenceWhenReported(PartitionState state) {
+        SimVoter controller = cluster.controller();
+        if (controller != null
+                && controller.status().getWaitingHandOvers().contains("muster brokers fence " + state.owner())) {
+            fenced.add(state.owner());
+            var unused = controller
+                    .unit()
+                    .submit(new SetFence(SetBrokerFenceRequest.newBuilder()
+                            .setId(state.owner())
+                            .setFenced(true)
+                            .build()));
+        }
+        require(
+                FailureClass.OUTAGE,
+                actionSeconds.merge(state.slot(), 1, Integer::sum) <= REPORTED_SECONDS * incidents.size(),
+                () -> "health does not name the broker to fence for the hung action of " + state);
     }
 
     /** A missed timeout doubles the partition's next one (docs/self-healing.md), and the longer call may be the second to hang. */

@@ -2,6 +2,7 @@ package io.muster.testkit.sim.nemesis;
 
 import io.muster.agent.Partition;
 import io.muster.metadata.image.PartitionState;
+import io.muster.testkit.sim.node.SimBroker;
 import io.muster.testkit.sim.node.SimCluster;
 import io.muster.testkit.sim.work.CallFaults.Blocked;
 import io.muster.testkit.sim.work.SimData;
@@ -91,10 +92,11 @@ final class CallbackFaults {
                     random.nextBoolean() ? one::equals : partition -> partition.resourceId() == one.resourceId();
             round.after(OUTAGE_NS, cluster.calls().failLead((broker, partition) -> depends.test(partition), onHit));
             for (int id : cluster.liveBrokers()) {
-                Objects.requireNonNull(cluster.node(id).broker()).failJobs();
-                Objects.requireNonNull(cluster.node(id).broker()).core().ownerships().stream()
+                SimBroker process = Objects.requireNonNull(cluster.node(id).broker());
+                process.failJobs();
+                process.core().ownerships().stream()
                         .filter(ownership -> depends.test(ownership.partition()))
-                        .forEach(ownership -> ownership.giveUp("planted: the database is down"));
+                        .forEach(ownership -> process.giveUp(ownership, "planted: the database is down"));
             }
         });
     }

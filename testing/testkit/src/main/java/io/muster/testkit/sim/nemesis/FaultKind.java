@@ -146,7 +146,9 @@ public enum FaultKind {
     /** A broker restarts on a copy of its data directory that was taken while it ran, with or without its {@code log.dir}. */
     OLDER_COPY,
     /** A node's transparent proxy restarts. That forges every sign of the node's death, while its process keeps its lease. */
-    FORGED_DEATH;
+    FORGED_DEATH,
+    /** All voters pause or restart, so that the leases lapse although no broker is fenced. */
+    QUORUM_GAP;
 
     /** The name for people: "one way cut". */
     public String label() {

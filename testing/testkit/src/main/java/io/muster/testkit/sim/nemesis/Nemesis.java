@@ -154,6 +154,7 @@ public final class Nemesis {
             case PUT_BACK -> disks.putBack();
             case SLOW_DISK -> quorum.slowDisk();
             case STALLED_DISKS -> quorum.stallDisks();
+            case QUORUM_GAP -> quorum.gap();
             case BROKER_VOTER_CUT -> links.cutBrokerFromVoter();
             case CONTROLLER_CUT -> links.cutControllerFromBrokers();
             case CPU_STARVATION -> gray.starve();

@@ -5,6 +5,7 @@ import io.muster.testkit.sim.node.SimCluster;
 import io.muster.testkit.sim.quorum.SimQuorum;
 import io.muster.testkit.sim.world.EventQueue;
 import io.muster.testkit.sim.world.SimMachine;
+import io.muster.testkit.sim.world.SimProcess;
 import java.util.SplittableRandom;
 
 /**
@@ -95,6 +96,22 @@ final class QuorumFaults {
     boolean stallDisks() {
         quorum.stallDisks(true);
         round.within(random.nextBoolean() ? 3000 : 20_000, () -> quorum.stallDisks(false));
+        return true;
+    }
+
+    boolean gap() {
+        boolean restarts = random.nextBoolean();
+        long gapNs = (2000 + random.nextLong(4000)) * MS;
+        for (int id : cluster.voterIds()) {
+            SimProcess process = cluster.node(id).machine().process();
+            if (restarts) {
+                cluster.kill(id);
+                round.after(gapNs, () -> cluster.start(id));
+            } else if (process != null && cluster.node(id).machine().isAwake()) {
+                process.pause();
+                round.after(gapNs, process::resume);
+            }
+        }
         return true;
     }
 

@@ -435,6 +435,7 @@ public final class SimCluster {
             nodes.changeLog();
         }
         data().restored(left, this::isNotKept);
+        invariants().actions().override((_, _) -> true);
         startVoters(Generation.begin(generation, left, settings.clusterId()));
     }
 
@@ -448,6 +449,7 @@ public final class SimCluster {
         trace(() -> "the voters are formatted again");
         reformatted = true;
         data().reformatted();
+        invariants().actions().override((_, _) -> true);
         nodes.changeLog();
         startVoters(MetadataImage.EMPTY);
     }

@@ -96,7 +96,7 @@ public record Mix(
         random.longs(2).forEach(unused -> {}); // known seeds depend on the number of draws
         EnumSet<FaultKind> ofDecisions = EnumSet.of(FaultKind.BUSY_LOG, FaultKind.DELAYED_PIECE);
         EnumSet<FaultKind> drawnFirst = EnumSet.complementOf(ofDecisions);
-        drawnFirst.removeAll(Set.of(FaultKind.OLDER_COPY, FaultKind.FORGED_DEATH));
+        drawnFirst.removeAll(Set.of(FaultKind.OLDER_COPY, FaultKind.FORGED_DEATH, FaultKind.QUORUM_GAP));
         Set<FaultKind> faults = subset(drawnFirst, random.nextDouble(0.1, 0.9), random);
         faults.addAll(required);
         Set<OperatorCommand> commands = subset(EnumSet.allOf(OperatorCommand.class), random.nextDouble(0.2, 1), random);
@@ -150,6 +150,9 @@ public record Mix(
         }
         if (random.nextInt(3) == 0) {
             features.add(SimFeature.ELECTIONS);
+        }
+        if (random.nextBoolean()) {
+            faults.add(FaultKind.QUORUM_GAP);
         }
         return of(features, faults, commands).endingWith(incidents);
     }

@@ -215,13 +215,17 @@ public final class ResourceOrders {
         });
         if (!all.isEmpty()) {
             Resource resource = all.get(random.nextInt(all.size()));
-            ask(
-                    AlterResourceRequest.newBuilder()
-                            .setName(resource.name())
-                            .setPartitions(
-                                    Math.min(partitionsMax(resource), resource.partitions() + random.nextInt(10)))
-                            .setAcceptRemap(resource.isDurable()),
-                    requests.options());
+            AlterResourceRequest.Builder growth = AlterResourceRequest.newBuilder()
+                    .setName(resource.name())
+                    .setPartitions(Math.min(partitionsMax(resource), resource.partitions() + random.nextInt(10)));
+            boolean maySkipConsent = !resource.isDurable() && resource.ownership() != OwnershipMode.TOKEN_FENCED;
+            if (!maySkipConsent || random.nextInt(3) == 0) {
+                cluster.invariants().actions().consented(resource.id(), growth.getPartitions());
+                growth.setAcceptRemap(true);
+            } else if (random.nextInt(4) > 0) { // otherwise it is refused
+                pause(resource.name());
+            }
+            ask(growth, requests.options());
         }
     }
 
@@ -249,21 +253,21 @@ public final class ResourceOrders {
     /** Pauses a resource for a while; one with a parked partition, if there is any. */
     void pause(MetadataImage image) {
         if (image.resourceCount() > 0) {
-            String name = Runbook.parked(image)
+            pause(Runbook.parked(image)
                     .findFirst()
                     .map(PartitionState::resource)
                     .orElseGet(() -> any(image))
-                    .name();
-            ask(AlterResourceRequest.newBuilder().setName(name).setPaused(true), requests.options());
-            cluster.queue()
-                    .after(
-                            random.nextLong(PAUSE_MAX_NS),
-                            () -> ask(
-                                    AlterResourceRequest.newBuilder()
-                                            .setName(name)
-                                            .setPaused(false),
-                                    requests.options()));
+                    .name());
         }
+    }
+
+    private void pause(String name) {
+        ask(AlterResourceRequest.newBuilder().setName(name).setPaused(true), requests.options());
+        cluster.queue()
+                .after(
+                        random.nextLong(PAUSE_MAX_NS),
+                        () -> ask(
+                                AlterResourceRequest.newBuilder().setName(name).setPaused(false), requests.options()));
     }
 
     /** Another number of replicas, another weight or property, a pause, or another resource to go with or to avoid. */

@@ -76,17 +76,22 @@ final class GuardedActions {
         if (slow.isOn()
                 && mayBegin(ownership)
                 && !(ownership instanceof OwnershipHandle handle && handle.isInPlannedHandOver())) {
-            continueJob(worker, begin(ownership), worker.jobNs());
+            continueJob(begin(ownership), worker.jobNs(), () -> nextJob(worker));
         } else {
             workers.remove(worker);
         }
     }
 
-    private void continueJob(Worker worker, Ownership.Hold hold, long leftNs) {
+    /** An action that lasts as long as a slow call. */
+    void runInCall(Ownership ownership, long ns) {
+        continueJob(begin(ownership), ns, () -> {});
+    }
+
+    private void continueJob(Ownership.Hold hold, long leftNs, Runnable next) {
         if (leftNs > 0 && slow.isOn()) {
-            host.process().after(Math.min(leftNs, SECOND), () -> continueJob(worker, hold, leftNs - SECOND));
+            host.process().after(Math.min(leftNs, SECOND), () -> continueJob(hold, leftNs - SECOND, next));
         } else {
-            end(hold, () -> nextJob(worker));
+            end(hold, next);
         }
     }
 
@@ -97,7 +102,9 @@ final class GuardedActions {
         }
         long beganNs = host.process().nowNs();
         journal.actionBegan(ownership.partition(), beganNs);
+        Runnable ends = host.actionBegan(ownership);
         return () -> {
+            ends.run();
             journal.actionEnded(ownership.partition(), beganNs, host.process().nowNs());
             if (checkpoints.isSteady() || !ownership.isValid()) {
                 checkpoints.save(ownership);

@@ -96,7 +96,16 @@ final class MadeUpWork extends BrokerWork {
 
     @Override
     void run(Callback callback, long takesNs) {
-        work(callback, slow.callNs(host.image(), host.brokerId(), callback.partition(), callback.kind()), 0, takesNs);
+        long slowNs = slow.callNs(host.image(), host.brokerId(), callback.partition(), callback.kind());
+        Ownership ownership = callback.ownership();
+        if (callback.kind() == CallbackKind.LEAD
+                && slowNs > 0
+                && callback.partition().number() % 4 == 0
+                && ownership != null
+                && GuardedActions.mayBegin(ownership)) {
+            actions.runInCall(ownership, slowNs);
+        }
+        work(callback, slowNs, 0, takesNs);
     }
 
     /** Spends the time of a slow, healthy call, in steps that notice a cancellation. */
@@ -290,7 +299,7 @@ final class MadeUpWork extends BrokerWork {
         }
         if (!owned.isEmpty() && faults.isThrowing() && random.nextInt(GIVES_UP_ONE_IN) == 0) {
             faults.countThrown();
-            owned.get(first).giveUp("planted");
+            host.giveUp(owned.get(first), "planted");
         }
         if (!owned.isEmpty() && GuardedActions.mayBegin(owned.get(first))) {
             act(owned.get(first));

@@ -44,4 +44,10 @@ public interface WorkHost {
 
     /** The application kills its process. */
     void die();
+
+    /** Calls {@link Ownership#giveUp}, and tells the oracles. */
+    void giveUp(Ownership ownership, String reason);
+
+    /** Tells the oracles of a guarded action, and returns what ends it for them. */
+    Runnable actionBegan(Ownership ownership);
 }
