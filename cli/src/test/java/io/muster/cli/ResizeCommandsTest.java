@@ -94,7 +94,7 @@ class ResizeCommandsTest {
     @Test
     void aDeletionWaitsForTheActionAndACreationForTheDeletion() {
         long oldId = orders().getResourceId();
-        assertThat(muster("resources delete orders --timeout 3s").code()).isNotZero();
+        assertThat(muster("resources delete orders --timeout 3s").err()).contains("it may have been applied");
         assertThat(muster("resources list").out()
                         + muster("resources describe orders").out()
                         + muster("health").out())

@@ -225,7 +225,7 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
 
     /**
      * Deletes a resource and its partitions. The deletion of a leased resource waits for the guarded actions and the {@code release} of its
-     * owners, so call this outside its guards. If that outlasts the timeout, this fails with OVERLOADED, and the deletion continues.
+     * owners, so call this outside its guards. If that outlasts the timeout, this fails with UNKNOWN_OUTCOME, and the deletion continues.
      */
     @Override
     public CompletionStage<ChangeReply> deleteResource(DeleteResourceRequest request) {

@@ -29,7 +29,7 @@ public interface AdminCommand<R> extends Command<R> {
     /**
      * Checks that a request that was decided earlier is carried out by now.
      *
-     * @throws io.muster.error.MusterException OVERLOADED if it is not; a retry gets the answer later
+     * @throws io.muster.error.MusterException OVERLOADED or UNKNOWN_OUTCOME if it is not; a retry gets the answer later
      */
     default void checkCarriedOut(MetadataImage image) {}
 }

@@ -122,7 +122,7 @@ public record CreateResource(CreateResourceRequest request) implements AdminComm
     private void checkNameIsFree(MetadataImage image) {
         image.resource(request.getName()).ifPresent(existing -> {
             throw existing.isShrinking()
-                    ? ShrinkResource.notYetDeleted(image, existing)
+                    ? ShrinkResource.notYetDeleted(ErrorCode.OVERLOADED, image, existing)
                     : new MusterException(
                             ErrorCode.ALREADY_EXISTS,
                             "The resource " + existing.name()
