@@ -88,6 +88,9 @@ class ResizeCommandsTest {
         assertThat(muster("resources grow orders --partitions 1").err()).contains("cannot decrease");
         assertThat(muster("resources grow other --partitions 3").code()).isNotZero();
         assertThat(muster("resources grow orders --partitions 2").out()).contains("orders has 2 partitions");
+        assertThat(muster("resources grow orders --partitions 3 --dry-run").out())
+                .contains("orders has 3 partitions");
+        assertThat(orders().getPartitions()).isEqualTo(2);
         assertThat(led).hasSize(2).allMatch(Ownership::isValid);
     }
 

@@ -35,6 +35,9 @@ final class GrowResourceCommand extends ClusterCommand<CreateResourceReply> {
     @Option(names = "--partitions", paramLabel = "P", required = true, description = "New number of partitions.")
     private int partitions;
 
+    @Option(names = "--dry-run", description = "Only check that the resource can grow.")
+    private boolean isDryRun;
+
     private final ChangeOptions byOperator = new ChangeArguments().toOptions();
 
     /** This command may have paused the resource. Guarded by this. */
@@ -49,9 +52,13 @@ final class GrowResourceCommand extends ClusterCommand<CreateResourceReply> {
                 ListResourcesRequest.newBuilder().setName(name).setStrict(true).build();
         if (Answers.await(admin.listResources(newest)).getResourcesList().stream()
                 .noneMatch(this::needsPause)) {
-            return admin.alterResource(growth(byOperator).build());
+            return admin.alterResource(
+                    growth(byOperator.toBuilder().setDryRun(isDryRun).build()).build());
         }
-        check(admin);
+        CreateResourceReply checked = check(admin);
+        if (isDryRun) {
+            return CompletableFuture.completedFuture(checked);
+        }
         Runtime.getRuntime().addShutdownHook(new Thread(() -> resume(admin)));
         try {
             pause(admin);
@@ -81,14 +88,15 @@ final class GrowResourceCommand extends ClusterCommand<CreateResourceReply> {
     }
 
     /** A controller of 0.6.0 cannot grow a paused resource. It shows by not asking for consent. */
-    private void check(MusterAdmin admin) {
+    private CreateResourceReply check(MusterAdmin admin) {
         ChangeOptions dryRun = byOperator.toBuilder().setDryRun(true).build();
-        Answers.await(admin.alterResource(growth(dryRun).setAcceptRemap(true).build()));
+        CreateResourceReply checked = Answers.await(
+                admin.alterResource(growth(dryRun).setAcceptRemap(true).build()));
         try {
             Answers.await(admin.alterResource(growth(dryRun).build()));
         } catch (MusterException e) {
             if (e.code() == ErrorCode.FAILED_PRECONDITION) {
-                return;
+                return checked;
             }
             throw e;
         }
