@@ -2,6 +2,7 @@ package io.muster.quorum.durability;
 
 import io.muster.quorum.wire.RatisReflection;
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -27,8 +28,8 @@ final class OpenFiles {
     private final AtomicReference<@Nullable Opened> openSegment = new AtomicReference<>();
     private volatile @Nullable Worker worker;
 
-    /** The key that a file had when {@code handle} was first seen writing to it. */
-    private record Opened(Object handle, Object key) {}
+    /** The key that a file had when {@code handle} was first seen writing to it. A stream refers to direct memory, which a closed voter must not keep. */
+    private record Opened(WeakReference<Object> handle, Object key) {}
 
     /** Ratis's log worker. It drops its stream before it renames, truncates or deletes the open segment. */
     private record Worker(Object instance, Field stream) {
@@ -67,15 +68,14 @@ final class OpenFiles {
                 : Optional.empty();
     }
 
-    @SuppressWarnings("ReferenceEquality")
     private static boolean differs(Path file, Object handle, AtomicReference<@Nullable Opened> known) {
         Opened first = known.get();
         Object key = keyOf(file);
         if (key == null || key == MISSING) {
             return key == MISSING;
         }
-        if (first == null || first.handle() != handle) {
-            known.compareAndSet(first, new Opened(handle, key));
+        if (first == null || !first.handle().refersTo(handle)) {
+            known.compareAndSet(first, new Opened(new WeakReference<>(handle), key));
             return false;
         }
         return !first.key().equals(key);

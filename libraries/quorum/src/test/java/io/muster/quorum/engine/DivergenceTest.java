@@ -17,6 +17,7 @@ import java.util.concurrent.FutureTask;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
+import org.apache.ratis.protocol.ClientId;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -108,7 +109,9 @@ class DivergenceTest {
         var founding = LogEntryProto.newBuilder()
                 .setTerm(1)
                 .setIndex(3)
-                .setStateMachineLogEntry(StateMachineLogEntryProto.newBuilder().setLogData(data))
+                .setStateMachineLogEntry(StateMachineLogEntryProto.newBuilder()
+                        .setLogData(data)
+                        .setClientId(ClientId.randomId().toByteString()))
                 .build();
         first.append(entry(first, 2), 3, founding);
         awaitApplied(3);

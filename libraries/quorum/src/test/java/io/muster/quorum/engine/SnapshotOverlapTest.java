@@ -74,7 +74,14 @@ class SnapshotOverlapTest {
     @ParameterizedTest
     @ValueSource(longs = {SNAPSHOT, LAST + 5})
     void aVoterRestartsOnASnapshotOfAnEarlierTermThanItsLog(long index) throws Exception {
-        startWithLogOf(new ScriptedLeader(quorum, 3));
+        quorum.start(1);
+        var third = new ScriptedLeader(quorum, 3);
+        third.append(
+                null,
+                0,
+                LongStream.rangeClosed(0, LAST)
+                        .mapToObj(i -> entry(i == 0 ? first : third, i))
+                        .toArray(LogEntryProto[]::new));
 
         new ScriptedLeader(quorum, 4).offerSnapshot(TermIndex.valueOf(2, index), entry(second, 5), true);
         quorum.awaitOffset(1);
