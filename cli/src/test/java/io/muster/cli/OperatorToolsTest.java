@@ -182,7 +182,7 @@ class OperatorToolsTest {
             muster("resources delete orders");
 
             await().atMost(SOON).untilAsserted(() -> {
-                assertThat(history.toString()).hasLineCount(3).containsOnlyOnce("later");
+                assertThat(history.toString()).hasLineCount(4).containsOnlyOnce("later");
                 assertThat(orders.toString())
                         .containsOnlyOnce("deleted with 2 partitions")
                         .doesNotContain("later");

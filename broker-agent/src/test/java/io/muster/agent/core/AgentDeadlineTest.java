@@ -118,12 +118,12 @@ class AgentDeadlineTest {
     }
 
     @Test
-    void aGuardedActionThatHangsAcrossALapseIsReported() {
+    void aGuardedActionThatOutlastsALapseIsNoFailure() {
         Ownership.Hold hold = rig.leading(1, ME, 2).owned().hold();
         lapse();
         rig.returnAll();
 
-        assertReportedAfter(5_500, "a guarded action has not returned", false);
+        assertThat(failuresDuring(600_000)).isEmpty();
         hold.close();
         rig.core.ownershipChanged(rig.changed.get(0), rig.nowNs);
         assertServedOnceItReturns();
@@ -132,10 +132,9 @@ class AgentDeadlineTest {
     @Test
     void aReleaseAfterALapseHasTheTimeoutOfItsResource() {
         rig.leading(1, ME, 2);
-        rig.apply(rig.log.alter("orders", FailurePolicy.newBuilder().setReleaseTimeoutMs(60_000)));
+        rig.apply(rig.log.alter("orders", FailurePolicy.newBuilder().setReleaseTimeoutMs(400_000)));
         lapse();
-
-        assertReportedAfter(64_500, "release has not returned", false);
+        assertReportedAfter(404_500, "release has not returned", false);
         assertServedOnceItReturns();
     }
 

@@ -3,6 +3,7 @@ package io.muster.agent.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.agent.Follower;
+import io.muster.agent.Ownership;
 import io.muster.agent.RetryLater;
 import io.muster.agent.core.port.Callback;
 import io.muster.agent.core.port.CallbackKind;
@@ -177,9 +178,10 @@ class StatusReportsTest {
     }
 
     @Test
-    void aGuardedActionThatOutlastsItsOwnershipIsStuck() throws Exception {
-        rig.leading(1, ME).owned().guard(() -> {
-            rig.pass(2_100);
+    void anOverriddenActionIsStuck() throws Exception {
+        Ownership ownership = rig.leading(1, ME).owned();
+        ownership.guard(() -> {
+            ownership.giveUp("its job hangs");
             revoke();
             rig.passWithLease(10); // the controller says that the hand-over is required
             rig.returnAll();

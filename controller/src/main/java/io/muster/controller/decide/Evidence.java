@@ -87,4 +87,9 @@ public interface Evidence {
     default RecentFailures recentFailures() {
         return RecentFailures.NONE;
     }
+
+    /** The age of the oldest guarded action on the partition's owner; 0 if it is within the cluster's release timeout, or unknown. */
+    default long oldestActionMs(PartitionState partition) {
+        return 0;
+    }
 }

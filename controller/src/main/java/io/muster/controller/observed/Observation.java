@@ -146,7 +146,7 @@ public final class Observation implements Evidence {
         return source.optionalHandOvers().progressOf(handedOver).getEndsTurn();
     }
 
-    /** The age of the oldest guarded action on the partition's owner; 0 if it is within the cluster's release timeout, or unknown. */
+    @Override
     public long oldestActionMs(PartitionState partition) {
         return source.recentFailures().oldestActionMs(partition);
     }

@@ -14,7 +14,7 @@ class CommandNamesTest {
     /** The values of the metrics' label {@code command}. A new command is added here, and none is changed. */
     private static final String LABELS = """
             advance-operations alter-resource announce-endpoints assign-node-id balance begin-generation bootstrap
-            cancel-hand-over change-operation change-ready-sets clear-checkpoints continue-hand-overs correct-replicas
+            change-operation change-ready-sets clear-checkpoints continue-hand-overs correct-replicas
             create-resource delete-resource elect-by-position elect-leader end-hold enter-election fence-broker
             finalize-level forget-brokers free-broker-id grant-leaderless grant-overdue grow-resource lease-over
             leave-elections lift-hold migrate-operator-fences move-leader note-voters pause-balance raise-level

@@ -498,6 +498,7 @@ class MoveProgressTest {
         c.failingLead.add(2);
         c.run(5);
         assertThat(c.recentFailures().stalls()).isNotEmpty();
+        c.decider.release("orders");
         c.decider.run(new DeleteResource(
                 DeleteResourceRequest.newBuilder().setName("orders").build()));
         c.run(1);

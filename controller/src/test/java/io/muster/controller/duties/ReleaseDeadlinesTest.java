@@ -111,36 +111,12 @@ class ReleaseDeadlinesTest {
     }
 
     @Test
-    void anOptionalMoveIsCancelledAMinuteAfterItsTimeout() {
-        long epoch = partition().leaderEpoch();
+    void anOptionalMoveWaitsForItsBrokerWithoutALimit() {
         balance(partition(), next.id);
-        passWithHeartbeats(60_900);
+
+        passWithHeartbeats(400_000);
+
         assertThat(partition().releasing()).isEqualTo(old.id);
-
-        passWithHeartbeats(200);
-
-        assertThat(partition().leader()).isEqualTo(old.id);
-        assertThat(partition().leaderEpoch()).isGreaterThan(epoch);
-    }
-
-    /** With a release timeout of minutes, it may still run a minute after the action limit. */
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void anOptionalMoveIsNotCancelledDuringTheReleaseThatFollowsItsActions(boolean haveEnded) {
-        balance(partition(), next.id);
-        old.addsStatus = false;
-        old.beat(Heartbeat.newBuilder()
-                .setWantsUnfenced(true)
-                .setStatus(StatusUpdate.getDefaultInstance())
-                .addReleaseProgress(ReleaseProgress.newBuilder()
-                        .setResourceId(resource().id())
-                        .setLeaderEpoch(partition().leaderEpoch())
-                        .setAwaitedActions(true)
-                        .setActionsEnded(haveEnded)));
-
-        passWithHeartbeats(70_000);
-
-        assertThat(partition().isHandingOver()).isEqualTo(haveEnded);
     }
 
     @ParameterizedTest
@@ -172,17 +148,6 @@ class ReleaseDeadlinesTest {
         assertThat(state.get().isHandingOver()).isEqualTo(wasDelayed);
         passWithHeartbeats(700);
         assertThat(state.get().isHandingOver()).isFalse();
-    }
-
-    @Test
-    void anOptionalMoveBecomesRequiredIfItsBrokerCannotKeepThePartition() {
-        balance(partition().edit().removing(old.id, true).build(), next.id);
-
-        passWithHeartbeats(62_000);
-
-        assertThat(partition().releasing()).isEqualTo(old.id);
-        assertThat(old.last().getRenewal().getOptionalReleases().getPartitionsList())
-                .isEmpty();
     }
 
     @Test

@@ -174,28 +174,6 @@ class PeriodicWorkloadTest {
         assertThat(minutesToNextRun()).isEqualTo(60);
     }
 
-    @Test
-    void aRunThatOutlastsTwoOwnershipsIsSavedByTheSecond() throws Exception {
-        Semaphore mayEnd = new Semaphore(0);
-        Workload workload = hourly(owner -> {
-            runs.add(1);
-            mayEnd.acquire();
-        });
-        FakeOwnership next = FakeOwnership.of("report", 0, 8);
-        workload.lead(ownership);
-        runs.take();
-        ownership.end();
-        workload.release(ownership, Duration.ZERO);
-        workload.lead(next);
-        next.handOver();
-        workload.release(next, Duration.ZERO);
-
-        mayEnd.release();
-        scheduler.submit(() -> {}).get();
-
-        assertThat(next.checkpoint()).isPresent();
-    }
-
     /** Runs an hourly job whose lease expires meanwhile, and then leads {@code next}. */
     private void leadAfterALapse(FakeOwnership next) throws Exception {
         Workload workload = hourly(owner -> {
@@ -243,28 +221,6 @@ class PeriodicWorkloadTest {
 
         assertThat(runs).containsExactly(1, 2);
         assertThat(ownership.checkpoint()).isEmpty();
-    }
-
-    @Test
-    void afterACancelledHandOverTheNewOwnershipSavesTheRun() throws Exception {
-        Semaphore mayEnd = new Semaphore(0);
-        Workload workload = hourly(owner -> {
-            runs.add((int) owner.epoch());
-            mayEnd.acquire();
-        });
-        FakeOwnership next = FakeOwnership.of("report", 0, 8);
-        workload.lead(ownership);
-        runs.take();
-        ownership.end();
-        workload.release(ownership, Duration.ZERO);
-        workload.lead(next);
-
-        mayEnd.release();
-        scheduler.submit(() -> {}).get();
-
-        assertThat(next.checkpoint()).isPresent();
-        assertThat(runs).isEmpty();
-        assertThat(minutesToNextRun()).isEqualTo(60);
     }
 
     @Test

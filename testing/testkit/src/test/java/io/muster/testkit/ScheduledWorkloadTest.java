@@ -14,7 +14,6 @@ import java.time.Instant;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
@@ -161,29 +160,6 @@ class ScheduledWorkloadTest {
 
         assertThat(runs).containsExactly(7L);
         assertThat(checkpoint(resumed).split(" ", -1)).hasSize(3);
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aRunThatOutlastsItsOwnershipIsSavedByTheNextUnlessAnotherBrokerHasRunSince(boolean hasRunElsewhere)
-            throws Exception {
-        Semaphore mayEnd = new Semaphore(0);
-        Workload workload = hourly(owner -> mayEnd.acquire());
-        workload.lead(after(hoursAgo(2)));
-        runs.take();
-        ownership.end();
-        workload.release(ownership, Duration.ZERO);
-        String stored = hasRunElsewhere ? Instant.now().plusSeconds(1).toString() : checkpoint(ownership);
-        FakeOwnership next = FakeOwnership.of("report", 0, 9).withCheckpoint(stored.getBytes(UTF_8));
-        workload.lead(next);
-        asked.clear();
-
-        mayEnd.release();
-        asked.take();
-        awaitAttempt();
-
-        assertThat(runs).isEmpty();
-        assertThat(checkpoint(next).equals(stored)).isEqualTo(hasRunElsewhere);
     }
 
     @Test

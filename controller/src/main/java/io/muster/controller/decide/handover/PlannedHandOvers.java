@@ -21,8 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PlannedHandOvers {
     private static final long SLOW_RELEASE_MS = 1_000;
-    /** The default action limit. A partition that is still offered after so long has no actions that wait for the unserved one. */
-    private static final long LONGEST_TURN_MS = 10_000;
+    private static final long SHORTEST_TURN_MS = 10_000;
 
     private final MetadataImage image;
     private final BrokerIndex brokers;
@@ -77,7 +76,7 @@ public final class PlannedHandOvers {
 
     /**
      * Partitions with running actions move one at a time. Two whose actions call each other would otherwise both be unserved, and wait for each
-     * other until the calls time out. A turn ends with the actions, if the owner reports that. A slow one delays only its own resource, and only briefly.
+     * other until the calls time out. A turn ends with the actions, if the owner reports that. A slow one delays only those partitions of its resource that may depend on it.
      */
     private boolean hasTurn(PartitionState offered) {
         for (int b = 0; b < brokers.size() && !hasAcceptedOffer; b++) {
@@ -85,13 +84,18 @@ public final class PlannedHandOvers {
                 PartitionState other = image.partitionAt(slots.nextInt());
                 boolean isSameResource =
                         other.resource().id() == offered.resource().id();
-                if ((isSameResource ? evidence.releasingMs(other) < LONGEST_TURN_MS : !isWaiting(other))
+                if ((isSameResource ? !worksWithout(offered, other) : !isWaiting(other))
                         && !evidence.hasTurnEnded(other)) {
                     return false;
                 }
             }
         }
         return !hasAcceptedOffer;
+    }
+
+    /** True if the actions of {@code offered} have kept ending for long while {@code unserved} waited, so they do not wait for it. */
+    private boolean worksWithout(PartitionState offered, PartitionState unserved) {
+        return evidence.releasingMs(unserved) >= Math.max(SHORTEST_TURN_MS, 2 * evidence.oldestActionMs(offered));
     }
 
     /** True if this decision has found that the partition still waits for its owner's consent. */

@@ -115,6 +115,7 @@ class AdminChangeTest {
         ChangeOptions fresh = id("d2").toBuilder()
                 .setFirstSentOffset(decider.image().nextOffset())
                 .build();
+        decider.release("t");
         decider.run(delete("t", fresh));
         assertThat(decider.image().resource("t")).isEmpty();
     }

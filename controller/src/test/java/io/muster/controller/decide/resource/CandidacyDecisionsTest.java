@@ -324,6 +324,7 @@ class CandidacyDecisionsTest {
 
         assertThat(enter(2, NAME, 1)).contains("2000 elections and singletons", "muster resources delete");
         assertThat(enter(2, "role-0", 1)).as("an existing name").isEmpty();
+        decider.agentsWork();
         delete("role-1");
         assertThat(enter(2, NAME, 1)).isEmpty();
     }

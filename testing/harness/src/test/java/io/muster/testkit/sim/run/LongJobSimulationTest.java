@@ -57,7 +57,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LongJobSimulationTest {
     private static final long MS = 1_000_000;
     private static final long SECOND = 1000 * MS;
-    /** The default shutdown timeout. A move is cancelled one minute after it. */
+    /** The default shutdown timeout. */
     private static final long ACTION_LIMIT = 10 * SECOND;
 
     private static final int OLD = 4;
@@ -256,7 +256,7 @@ class LongJobSimulationTest {
         assertThat(cluster.invariants().image().work(NEW).leaders()).isGreaterThan(1);
         assertThat(cluster.invariants().notConverged(cluster.liveBrokers())).isEmpty();
         assertThat(process(cluster).core().ownerships())
-                .as("no move was cancelled")
+                .as("no partition came back")
                 .isSubsetOf(owned);
     }
 
@@ -405,7 +405,7 @@ class LongJobSimulationTest {
         "STATE_DURABLE,LEASED,false",
         "STATE_DURABLE,LEASED,true"
     })
-    void aMoveThatMeetsAHungJobIsCancelledUntilTheJobEnds(StateKind state, OwnershipMode mode, boolean isReplicated) {
+    void aMoveThatMeetsAHungJobWaitsUntilTheJobEnds(StateKind state, OwnershipMode mode, boolean isReplicated) {
         FailurePolicy failures = isReplicated
                 ? FailurePolicy.newBuilder().setReplicated(true).setMinReady(1).build()
                 : FailurePolicy.getDefaultInstance();
@@ -413,26 +413,14 @@ class LongJobSimulationTest {
                 withOneBroker(new SimSetup.Work("jobs", JOBS, 1, state, mode, failures), new HastyOwners(true));
         List<Ownership.Hold> jobs = moveOntoJobs(cluster);
 
-        cluster.runFor(ACTION_LIMIT + 20 * SECOND);
-        assertAllServedByOld(cluster, 70);
+        killController(cluster);
+        cluster.runFor(ACTION_LIMIT + 90 * SECOND);
+        assertThat(old(cluster).releasingCount()).isPositive();
+        assertThat(cluster.invariants().image().work(NEW).leaders()).isZero();
 
         jobs.forEach(Ownership.Hold::close);
         cluster.runFor(30 * SECOND);
         assertThat(cluster.invariants().image().work(NEW).leaders()).isPositive();
-    }
-
-    @ParameterizedTest
-    @EnumSource(names = {"LEASED", "TOKEN_FENCED"})
-    void aNewControllerCancelsTheMoveAndTheNextDoesNotRepeatIt(OwnershipMode mode) {
-        SimCluster cluster = withOneBroker(mode, new HastyOwners(true));
-        moveOntoJobs(cluster);
-
-        killController(cluster);
-        cluster.runFor(ACTION_LIMIT + 65 * SECOND);
-        for (int failover = 0; failover < 5; failover++) {
-            killController(cluster);
-            assertAllServedByOld(cluster, 10);
-        }
     }
 
     @Test

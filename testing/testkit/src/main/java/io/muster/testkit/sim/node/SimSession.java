@@ -9,6 +9,7 @@ import io.muster.rpc.v1.ConnectionPath;
 import io.muster.rpc.v1.Registration;
 import io.muster.rpc.v1.SessionDown;
 import io.muster.rpc.v1.SessionUp;
+import io.muster.testkit.invariant.ActionOverlaps;
 import io.muster.testkit.sim.world.Channel;
 import io.muster.testkit.sim.world.ConnectionEnd;
 import java.util.function.Consumer;
@@ -23,7 +24,10 @@ final class SimSession implements SessionPeer {
     private int broker = -1;
     private boolean open = true;
 
+    private final ActionOverlaps actions;
+
     SimSession(Shared shared, SimVoter voter, Channel channel, Consumer<SessionDown> toBroker) {
+        this.actions = shared.checks().invariants().actions();
         this.bugs = shared.bugs();
         this.voter = voter;
         this.channel = channel;
@@ -46,6 +50,7 @@ final class SimSession implements SessionPeer {
             broker = arrived.getRegister().getBroker().getBrokerId();
         } else if (arrived.hasHeartbeat() && open) {
             voter.heartbeats().arrived(broker, this, sentNs);
+            actions.confirmed(broker, arrived.getHeartbeat().getAppliedOffset());
         }
         voter.messageSentNs = sentNs;
         session.onMessage(arrived, voter.nowNs());
