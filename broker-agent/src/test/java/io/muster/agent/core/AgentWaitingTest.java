@@ -178,6 +178,16 @@ class AgentWaitingTest {
     }
 
     @Test
+    void aLeaderThatMusterMakesResignKeepsItsActions() {
+        var ownership = (OwnershipHandle) rig.leading(1, ME, 2).owned();
+        ownership.hold();
+        ownership.resign("no follower has replicated from it");
+        revoke();
+
+        assertThat(acknowledgesWithin(60_000)).isFalse();
+    }
+
+    @Test
     void anActionOutlastsALapseAndIsThenConfirmed() throws Exception {
         Ownership ownership = rig.leading(1, ME, 2).owned();
 

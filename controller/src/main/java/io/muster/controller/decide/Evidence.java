@@ -88,8 +88,8 @@ public interface Evidence {
         return RecentFailures.NONE;
     }
 
-    /** The age of the oldest guarded action on the partition's owner; 0 if it is within the cluster's release timeout, or unknown. */
-    default long oldestActionMs(PartitionState partition) {
+    /** How long the actions of a partition may take that its leader offers to balancing; 0 if unknown. */
+    default long actionLimitMs(PartitionState partition) {
         return 0;
     }
 }

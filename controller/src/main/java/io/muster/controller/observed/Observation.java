@@ -147,6 +147,13 @@ public final class Observation implements Evidence {
     }
 
     @Override
+    public long actionLimitMs(PartitionState partition) {
+        return Math.max(
+                partition.resource().releaseTimeoutMs(0),
+                source.optionalHandOvers().shutdownTimeoutMs(partition.leader()));
+    }
+
+    /** The age of the oldest guarded action on the partition's owner; 0 if it is within the cluster's release timeout, or unknown. */
     public long oldestActionMs(PartitionState partition) {
         return source.recentFailures().oldestActionMs(partition);
     }

@@ -60,7 +60,7 @@ public final class FakeReplicas {
         ready.forEach(id -> brokerEpochs.put(id, 1L));
         this.proposals = new ReadyProposals(
                 ownership.partition(), ownership.nodeId(), ownership.epoch(), state(), Runnable::run);
-        this.readySet = new ReadySetHandle(ownership, proposals, clockNs::get, () -> {});
+        this.readySet = new ReadySetHandle(ownership, ownership::giveUp, proposals, clockNs::get, () -> {});
     }
 
     private ReadyState state() {

@@ -17,6 +17,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -38,6 +39,7 @@ final class PositionTracker implements ReplicationTracker {
     private static final long REPAIR_NS = Nanos.ofMillis(60_000);
 
     private final Ownership ownership;
+    private final Consumer<String> resign;
     private final ReadyProposals proposals;
     private final LongSupplier clock;
     private final Runnable wakeAgent;
@@ -57,6 +59,7 @@ final class PositionTracker implements ReplicationTracker {
 
     PositionTracker(
             Ownership ownership,
+            Consumer<String> resign,
             ReadyProposals proposals,
             LongSupplier clock,
             Runnable wakeAgent,
@@ -64,6 +67,7 @@ final class PositionTracker implements ReplicationTracker {
             long end,
             Duration maxLag) {
         this.ownership = ownership;
+        this.resign = resign;
         this.proposals = proposals;
         this.clock = clock;
         this.wakeAgent = wakeAgent;
@@ -312,7 +316,8 @@ final class PositionTracker implements ReplicationTracker {
             }
         }
         if (isCutOff) {
-            ownership.giveUp("no follower has replicated from it for " + lag());
+
+            resign.accept("no follower has replicated from it for " + lag());
         }
         wakeAgent.run();
         proposals.deliverLater();

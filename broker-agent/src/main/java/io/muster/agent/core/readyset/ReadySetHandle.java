@@ -15,6 +15,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,7 @@ public final class ReadySetHandle implements ReadySet {
     private static final Duration LAG_MAX = Duration.ofDays(1);
 
     private final Ownership ownership;
+    private final Consumer<String> resign;
     private final ReadyProposals proposals;
     private final LongSupplier clock;
     private final Runnable wakeAgent;
@@ -32,11 +34,18 @@ public final class ReadySetHandle implements ReadySet {
     private volatile boolean closed;
 
     /**
+     * @param resign gives the partition up for a reason, if no follower can replicate
      * @param clock monotonic nanoseconds
      * @param wakeAgent called when there is a proposal to send or a check to schedule; must return at once
      */
-    public ReadySetHandle(Ownership ownership, ReadyProposals proposals, LongSupplier clock, Runnable wakeAgent) {
+    public ReadySetHandle(
+            Ownership ownership,
+            Consumer<String> resign,
+            ReadyProposals proposals,
+            LongSupplier clock,
+            Runnable wakeAgent) {
         this.ownership = ownership;
+        this.resign = resign;
         this.proposals = proposals;
         this.clock = clock;
         this.wakeAgent = wakeAgent;
@@ -51,7 +60,8 @@ public final class ReadySetHandle implements ReadySet {
         if (maxLag.compareTo(LAG_MIN) < 0 || maxLag.compareTo(LAG_MAX) > 0) {
             throw new IllegalArgumentException("A lag of " + maxLag + " is outside 1 ms to 1 day.");
         }
-        PositionTracker next = new PositionTracker(ownership, proposals, clock, wakeAgent, highWatermark, end, maxLag);
+        PositionTracker next =
+                new PositionTracker(ownership, resign, proposals, clock, wakeAgent, highWatermark, end, maxLag);
         synchronized (proposals) {
             closeTracker();
             tracker = next;

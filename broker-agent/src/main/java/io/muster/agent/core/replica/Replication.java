@@ -3,6 +3,7 @@ package io.muster.agent.core.replica;
 import io.muster.agent.Ownership;
 import io.muster.agent.Partition;
 import io.muster.agent.core.base.ApplicationText;
+import io.muster.agent.core.port.OwnershipHandle;
 import io.muster.agent.core.readyset.ReadyProposals;
 import io.muster.agent.core.readyset.ReadySetHandle;
 import io.muster.agent.core.readyset.ReadyState;
@@ -96,9 +97,9 @@ public final class Replication {
         owner = null;
     }
 
-    ReadySetHandle readySetOf(Ownership ownership, LongSupplier clock, Runnable wakeAgent) {
+    ReadySetHandle readySetOf(OwnershipHandle ownership, LongSupplier clock, Runnable wakeAgent) {
         owner = ownership;
-        return new ReadySetHandle(ownership, Objects.requireNonNull(proposals), clock, wakeAgent);
+        return new ReadySetHandle(ownership, ownership::resign, Objects.requireNonNull(proposals), clock, wakeAgent);
     }
 
     /** The exception of the last {@code replicasChanged}; empty if it returned. */

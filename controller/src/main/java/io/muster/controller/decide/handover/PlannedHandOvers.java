@@ -93,9 +93,9 @@ public final class PlannedHandOvers {
         return !hasAcceptedOffer;
     }
 
-    /** True if the actions of {@code offered} have kept ending for long while {@code unserved} waited, so they do not wait for it. */
+    /** True if the actions of {@code offered} still end within their limit after {@code unserved} has waited for that long, so they do not wait for it. */
     private boolean worksWithout(PartitionState offered, PartitionState unserved) {
-        return evidence.releasingMs(unserved) >= Math.max(SHORTEST_TURN_MS, 2 * evidence.oldestActionMs(offered));
+        return evidence.releasingMs(unserved) >= Math.max(SHORTEST_TURN_MS, evidence.actionLimitMs(offered));
     }
 
     /** True if this decision has found that the partition still waits for its owner's consent. */
