@@ -184,7 +184,7 @@ class OperatorToolsTest {
             await().atMost(SOON).untilAsserted(() -> {
                 assertThat(history.toString()).hasLineCount(4).containsOnlyOnce("later");
                 assertThat(orders.toString())
-                        .containsOnlyOnce("deleted with 2 partitions")
+                        .containsOnlyOnce("deleted with its 2 partitions")
                         .doesNotContain("later");
                 assertThat(top.toString()).contains("\033[31mFENCED", "Service: 1 served, 0 unserved, 0 unknown");
                 assertThat(plain.toString()).contains(" FENCED").doesNotContain("\033[31m");

@@ -54,8 +54,9 @@ final class Ledger {
 
     /** Also across a deletion or a growth. */
     private boolean sharesKeys(Ownership earlier, Ownership next) {
+        int count = next.resource().partitions();
         return earlier.partition().number() == next.partition().number()
-                || !counts.getOrDefault(earlier, counts.get(next)).equals(counts.get(next));
+                || counts.getOrDefault(earlier, count) != count;
     }
 
     private void overlaps(Ownership earlier, Ownership next) {

@@ -115,6 +115,7 @@ class OneOwnerSimulationTest {
             case NAME_USED_AGAIN -> {
                 submit(new DeleteResource(
                         DeleteResourceRequest.newBuilder().setName(WORK.name()).build()));
+                drain(); // so that another broker gets the new partition
                 operator.resources().create(WORK);
             }
             case GROWTH -> submit(growth(false));
