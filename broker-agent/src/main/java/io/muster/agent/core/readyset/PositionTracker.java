@@ -316,7 +316,6 @@ final class PositionTracker implements ReplicationTracker {
             }
         }
         if (isCutOff) {
-
             resign.accept("no follower has replicated from it for " + lag());
         }
         wakeAgent.run();

@@ -55,9 +55,8 @@ public final class StartRepairs {
                     current.resolve(RaftMeta.FILE),
                     reached.term());
         }
-        // Ratis stores the initial voters here until it applies a configuration. It would refuse a file that is empty
-        // or
-        // names other voters, and prefer it to the empty group of a voter that waits to be added.
+        // Ratis stores the initial voters here until it applies a configuration. It would refuse a file that is
+        // empty or names other voters, and prefer it to the empty group of a voter that waits to be added.
         Files.deleteIfExists(current.resolve("raft-meta.bootstrap"));
         StoredConfiguration.repair(storage);
         SegmentRepair.repair(storage.raftDirectory());
