@@ -4,19 +4,25 @@ import io.muster.Muster;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.core.PriorityOrdered;
 
 /**
- * Joins when the application context is ready, and hands the work over first when it closes: the default phase starts after the web server and
- * stops before it. {@link MemberCloser} ends the member after the server, and the beans that the work needs close later still. Thread-safe.
+ * Joins when the application context is ready, and hands the work over first when it closes, before any other listener or bean stops. The
+ * default phase starts after the web server. {@link MemberCloser} ends the member after the server has drained. Thread-safe.
  */
-final class MemberLifecycle implements SmartLifecycle {
+final class MemberLifecycle implements SmartLifecycle, ApplicationListener<ContextClosedEvent>, PriorityOrdered {
+    private final ApplicationContext context;
     private final ObjectProvider<Muster> members;
     private final MemberCloser closer;
     private volatile @Nullable Muster member;
     private volatile boolean stopped;
 
-    MemberLifecycle(ObjectProvider<Muster> members, MemberCloser closer) {
+    MemberLifecycle(ApplicationContext context, ObjectProvider<Muster> members, MemberCloser closer) {
+        this.context = context;
         this.closer = closer;
         this.members = members;
     }
@@ -40,6 +46,24 @@ final class MemberLifecycle implements SmartLifecycle {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt(); // whoever interrupts this thread wants the process to end
         }
+    }
+
+    /** Spring's schedulers and executors stop at this event, and a child context passes its own on to its parent. */
+    @Override
+    public void onApplicationEvent(ContextClosedEvent event) {
+        if (context.equals(event.getApplicationContext())) {
+            stop();
+        }
+    }
+
+    @Override
+    public boolean supportsAsyncExecution() {
+        return false;
+    }
+
+    @Override
+    public int getOrder() {
+        return HIGHEST_PRECEDENCE;
     }
 
     /** Blocks, so that Spring's phase timeout, which limits only asynchronous stops, cannot close the application's beans during a leave. */

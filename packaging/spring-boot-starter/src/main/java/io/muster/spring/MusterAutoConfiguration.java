@@ -125,8 +125,8 @@ public class MusterAutoConfiguration {
     }
 
     @Bean
-    MemberLifecycle musterLifecycle(ObjectProvider<Muster> muster, MemberCloser closer) {
-        return new MemberLifecycle(muster, closer);
+    MemberLifecycle musterLifecycle(ApplicationContext context, ObjectProvider<Muster> muster, MemberCloser closer) {
+        return new MemberLifecycle(context, muster, closer);
     }
 
     @Bean

@@ -80,8 +80,8 @@ public final class ScheduledRun {
     /**
      * Runs one step if this node still owns the job; see {@link Ownership#guard}.
      *
-     * @throws io.muster.agent.NotOwnerException if it does not, or is handing the job over. If that ends the method, also as the cause of another
-     *     exception, the run is neither done nor a failure, and the next owner repeats it.
+     * @throws io.muster.agent.NotOwnerException if it does not, or is handing the job over. However the method then ends, the run is neither done nor a
+     *     failure, and is repeated.
      */
     public <T> T guard(Callable<T> step) throws Exception {
         return ownership.guard(step);

@@ -47,9 +47,12 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.web.context.WebServerGracefulShutdownLifecycle;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.support.DefaultLifecycleProcessor;
+import org.springframework.context.support.GenericApplicationContext;
 
 @Timeout(120)
 @Tag("gate")
@@ -243,6 +246,28 @@ class MusterAutoConfigurationTest {
                     awaitEvent("work leads orders/0");
                 });
         assertThat(events).endsWith("work releases orders/0", "server stops");
+    }
+
+    @Test
+    void handsOverBeforeOtherListenersOfItsOwnCloseOnly() {
+        ApplicationListener<ContextClosedEvent> listener =
+                closed -> events.add("closed " + closed.getApplicationContext().getId());
+        applications
+                .withBean("work", Workload.class, () -> new Work("work"))
+                .withInitializer(application -> {
+                    application.setId("parent");
+                    application.addApplicationListener(listener);
+                })
+                .run(application -> {
+                    create(application, "orders");
+                    awaitEvent("work leads orders/0");
+                    try (GenericApplicationContext child =
+                            new GenericApplicationContext(application.getSourceApplicationContext())) {
+                        child.setId("child");
+                        child.refresh();
+                    }
+                });
+        assertThat(events).endsWith("closed child", "work releases orders/0", "closed parent");
     }
 
     @Test
