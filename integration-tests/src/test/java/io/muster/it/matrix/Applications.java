@@ -56,7 +56,7 @@ final class Applications {
                 new DailyJob(),
                 new RolePoller()));
         if (Api.HAS_CHECKPOINTS) {
-            rows.addAll(List.of(new CheckpointedConsumer(), new HourlyJob()));
+            rows.addAll(List.of(new CheckpointedConsumer(), new HourlyJob(), new InvoiceJob()));
         }
         if (Api.HAS_SINGLETONS) {
             rows.add(new CalendarJob());

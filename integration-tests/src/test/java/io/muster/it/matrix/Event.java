@@ -53,6 +53,28 @@ enum Event {
         cluster.start(1, 2, 3);
         return () -> {};
     }),
+    /** No voter reaches another until all leases have expired. Nobody is fenced. */
+    QUORUM_GAP(Kind.ONE_OWNER, OneOwner::cutQuorum),
+    /** Node 1 is the only voter, and restarts in order. */
+    VOTER_RESTART(Kind.ONE_OWNER, cluster -> {
+        cluster.stop(Muster::close, 1);
+        cluster.start(1);
+        return () -> {};
+    }),
+    CANCELLED_DRAIN(Kind.ONE_OWNER, cluster -> {
+        OneOwner.cancelDrain(cluster);
+        return () -> Answers.await(cluster.admin.setBrokerCordon(Event.SUBJECT, false));
+    }),
+    /** Each declared resource is deleted and created again. */
+    RECREATION(Kind.ONE_OWNER, cluster -> {
+        OneOwner.recreate(cluster);
+        return () -> {};
+    }),
+    /** Each resource is paused and resumed, and grows meanwhile if that needs no consent. */
+    GROWTH(Kind.ONE_OWNER, cluster -> {
+        OneOwner.grow(cluster);
+        return () -> {};
+    }),
     /** With the session timeout of the production checklist. No ownership may end. */
     BUSY_JVM(Kind.NODE_BY_NODE, JvmFaults::overload),
     /** Runs in a JVM of its own, which is stopped for longer than the session timeout. */
@@ -65,6 +87,8 @@ enum Event {
         /** The event completes, and no acknowledged write is lost. */
         UNPLANNED,
         /** No action overlaps its successor. */
+        ONE_OWNER,
+        /** No work is repeated. */
         NODE_BY_NODE,
         /** The partitions that stay are not disturbed. */
         ONE_NODE,
@@ -89,8 +113,13 @@ enum Event {
         return this == JOIN || this == HOT_PARTITION;
     }
 
+    /** True if the applications begin anew with other partitions, and so cannot be compared with their earlier state. */
+    boolean changesResources() {
+        return this == RECREATION || this == GROWTH;
+    }
+
     int voters() {
-        return this == FIRST_START ? 1 : 3;
+        return this == FIRST_START || this == VOTER_RESTART ? 1 : 3;
     }
 
     boolean promises(Kind promise) {

@@ -9,10 +9,14 @@ import io.muster.client.ResourceSpec;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.it.matrix.Incident.Plot;
+import io.muster.log.v1.OwnershipMode;
+import io.muster.log.v1.StateKind;
 import io.muster.rpc.v1.ChangeOperationRequest;
 import io.muster.rpc.v1.OperationAction;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -44,6 +48,13 @@ final class OneOwner {
         return new Plot(List.of(row), 2, LongWork::awaitSubject, Event.DRAIN::happen);
     }
 
+    static Runnable cutQuorum(Cluster cluster) {
+        cluster.nodes().forEach(node -> node.muster().cutOff(true));
+        Cluster.idle(Duration.ofMillis(3_500));
+        cluster.nodes().forEach(node -> node.muster().cutOff(false));
+        return () -> {};
+    }
+
     static void cancelDrain(Cluster cluster) {
         List<Ownership> drained = cluster.applications.stream()
                 .flatMap(row -> row.ledger.owners().values().stream())
@@ -60,17 +71,25 @@ final class OneOwner {
     }
 
     static void recreate(Cluster cluster) {
-        cluster.applications.forEach(row -> cluster.admin.deleteResource(row.name));
-        for (Application row : cluster.applications) {
-            Cluster.await(row.name + " is revoked", () -> row.ledger.owners().isEmpty());
+        List<Application> rows =
+                cluster.applications.stream().filter(row -> !row.isElection()).toList();
+        for (Application row : rows) {
+            Map<Integer, Ownership> before = row.ledger.owners();
+            cluster.admin.deleteResource(row.name);
+            Cluster.await(
+                    row.name + " is revoked", () -> before.values().stream().noneMatch(Ownership::isValid));
         }
-        cluster.applications.forEach(row -> awaitOwners(() -> cluster.admin.ensureResource(row.name, row.spec)));
+        rows.forEach(row -> awaitOwners(() -> cluster.admin.ensureResource(row.name, row.spec)));
     }
 
     static void grow(Cluster cluster) {
         cluster.applications.forEach(row -> LongWork.setPaused(cluster, row, true));
         for (Application row : cluster.applications) {
-            awaitOwners(() -> cluster.admin.growResource(row.name, row.spec.partitions() + 1));
+            if (row.spec.partitions() > 1
+                    && row.spec.stateKind() == StateKind.STATE_NONE
+                    && row.spec.ownership() == OwnershipMode.LEASED) {
+                awaitOwners(() -> cluster.admin.growResource(row.name, row.spec.partitions() + 1));
+            }
             LongWork.setPaused(cluster, row, false);
         }
     }

@@ -61,6 +61,10 @@ final class Trial {
 
         Runnable undo = event.happen(cluster);
         eventually(event.promises(Event.Kind.BALANCING) ? this::unevenness : Trial::unserved);
+        if (event.changesResources()) {
+            check(application -> harms(application, Measure.OVERLAPS));
+            return;
+        }
         if (event == Event.BUSY_JVM) {
             check(application ->
                     unless(application.ledger.owners().equals(before.get(application)), "an ownership has ended"));
@@ -76,8 +80,11 @@ final class Trial {
         undo.run();
         awaitRest();
         check(application -> takenElections(application, healthy.getOrDefault(application, Map.of())));
+        if (event.promises(Event.Kind.ONE_OWNER)) {
+            check(application -> harms(application, Measure.OVERLAPS));
+        }
         if (event.promises(Event.Kind.NODE_BY_NODE)) {
-            check(application -> harms(application, Measure.OVERLAPS, Measure.REPEATED_WORK));
+            check(application -> harms(application, Measure.REPEATED_WORK));
             check(application -> application.hasOnlyShortActions()
                     ? harms(application, Measure.RELEASED_UNDER_ACTIONS)
                     : Stream.empty());
