@@ -3,6 +3,7 @@ package io.muster;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.function.LongSupplier;
 
 /** Finds the steps of a wall clock by comparing it with the monotonic one. Not thread-safe. */
 final class ClockSteps {
@@ -10,15 +11,17 @@ final class ClockSteps {
     private static final Duration STEP_MIN = Duration.ofMillis(50);
 
     private final InstantSource clock;
+    private final LongSupplier nanoClock;
     private Instant origin;
 
-    ClockSteps(InstantSource clock) {
+    ClockSteps(InstantSource clock, LongSupplier nanoClock) {
+        this.nanoClock = nanoClock;
         this.clock = clock;
         this.origin = origin();
     }
 
     private Instant origin() {
-        return clock.instant().minusNanos(System.nanoTime());
+        return clock.instant().minusNanos(nanoClock.getAsLong());
     }
 
     /** How far the wall clock was set forward since the last call; negative if it was set back. */

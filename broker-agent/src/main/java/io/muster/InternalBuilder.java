@@ -1,12 +1,19 @@
 package io.muster;
 
 import io.muster.agent.Ownership;
+import io.muster.agent.Workload;
+import io.muster.agent.core.port.JobPort;
 import io.muster.agent.core.port.JobUpdate;
-import io.muster.agent.core.port.OwnershipHandle;
 import io.muster.metadata.image.broker.JobOrigins;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /** What the Spring Boot starter and the testkit need of a member beyond the public API. Not for applications: it can change in any release. Stateless. */
@@ -22,9 +29,23 @@ public final class InternalBuilder {
 
     /** Says that a periodic job will be started for this ownership, so that its last run stays visible meanwhile. */
     public static void expectJob(Ownership ownership) {
-        if (ownership instanceof OwnershipHandle handle) {
-            handle.jobChanged(JobUpdate.PENDING);
-        }
+        JobPort.of(ownership).report(JobUpdate.PENDING);
+    }
+
+    /** {@link Workloads#periodicWithCheckpoint} in the time of a simulation. */
+    public static Workload simulatedJob(
+            ScheduledExecutorService scheduler,
+            Duration pause,
+            LongSupplier nanoClock,
+            Executor interrupts,
+            Workloads.Job job) {
+        InstantSource clock = () -> Instant.EPOCH.plusNanos(nanoClock.getAsLong());
+        return new PeriodicWorkload(
+                scheduler,
+                new PauseTimetable(pause),
+                new JobCheckpoints(),
+                new JobEnvironment(clock, nanoClock, interrupts),
+                job);
     }
 
     /**

@@ -7,6 +7,7 @@ import io.muster.agent.Preparation;
 import io.muster.agent.ReplicaView;
 import io.muster.agent.Workload;
 import io.muster.agent.core.port.DropPermit;
+import io.muster.agent.work.Boundary;
 import io.muster.agent.work.Forwarding;
 import io.muster.agent.work.NoWorkload;
 import io.muster.agent.work.Restricted;
@@ -14,7 +15,6 @@ import io.muster.metadata.image.broker.HandledResources;
 import io.muster.text.OneLine;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -81,14 +81,18 @@ public final class Workloads {
      * A run waits while the ownership is suspended, and none starts while the partition's previous run on this broker continues.
      *
      * <p>A run is interrupted when another owner may start: on a fence, a failed replica or a newer grant, at the limit of a stop, and
-     * shortly before the session expires without a lease. If it then throws, it is neither done nor a failure. The interrupt is cleared afterwards.
+     * shortly before the session expires without a lease. The interrupt is cleared afterwards.
+     *
+     * <p>A run is <em>cut short</em> if it was interrupted, if the ownership refused an action, or if {@link Ownership#isValid} was false on its
+     * thread, on one that it started or in a parallel stream. However it returns, it is then neither done nor a failure, and is repeated. That does
+     * not apply to a run that goes on after a suspension with a step that is admitted.
      *
      * @param pause the time from the end of one run to the start of the next
      * @throws IllegalArgumentException unless {@code pause} is positive
      * @since 0.2.0
      */
     public static Workload periodic(ScheduledExecutorService scheduler, Duration pause, Job job) {
-        return new PeriodicWorkload(scheduler, new PauseTimetable(pause), null, InstantSource.system(), job);
+        return new PeriodicWorkload(scheduler, new PauseTimetable(pause), null, JobEnvironment.SYSTEM, job);
     }
 
     /**
@@ -105,7 +109,7 @@ public final class Workloads {
      */
     public static Workload periodicWithCheckpoint(ScheduledExecutorService scheduler, Duration pause, Job job) {
         return new PeriodicWorkload(
-                scheduler, new PauseTimetable(pause), new JobCheckpoints(), InstantSource.system(), job);
+                scheduler, new PauseTimetable(pause), new JobCheckpoints(), JobEnvironment.SYSTEM, job);
     }
 
     /**
@@ -115,7 +119,7 @@ public final class Workloads {
      * @since 0.5.0
      */
     public static Workload periodic(ScheduledExecutorService scheduler, Schedule schedule, Job job) {
-        return new PeriodicWorkload(scheduler, new CalendarTimetable(schedule), null, InstantSource.system(), job);
+        return new PeriodicWorkload(scheduler, new CalendarTimetable(schedule), null, JobEnvironment.SYSTEM, job);
     }
 
     /**
@@ -124,14 +128,14 @@ public final class Workloads {
      * A time that has passed is due immediately, so a run whose owner has died is late, not skipped. The exception is a time that was never due,
      * because a release has changed the schedule since; the schedule is then asked for the time after a run that ends now.
      *
-     * <p>A run is repeated only if its broker fails or loses the partition before the save commits. A run that throws counts as done. The
+     * <p>A run is repeated only if it is cut short, or if its broker fails or loses the partition before the save commits. A run that throws counts as done. The
      * brokers' clocks may differ by up to five minutes; a stored run that is further ahead starts the schedule again.
      *
      * @since 0.5.0
      */
     public static Workload periodicWithCheckpoint(ScheduledExecutorService scheduler, Schedule schedule, Job job) {
         return new PeriodicWorkload(
-                scheduler, new CalendarTimetable(schedule), new JobCheckpoints(), InstantSource.system(), job);
+                scheduler, new CalendarTimetable(schedule), new JobCheckpoints(), JobEnvironment.SYSTEM, job);
     }
 
     /**
@@ -188,18 +192,16 @@ public final class Workloads {
     }
 
     private record OnExecutor(ExecutorService executor, Workload workload) implements Forwarding {
-        private interface Call {
-            void run() throws Exception;
-        }
 
         /** An interrupt is passed on. The next call for the partition must not overlap this one, so it still waits for its end. */
-        private void call(Call call) throws Exception {
+        private void call(Boundary.Call own) throws Exception {
+            Boundary.Call call = Boundary.handOver(own);
             AtomicBoolean claimed = new AtomicBoolean();
             Semaphore ended = new Semaphore(0);
             Future<?> done = executor.submit(() -> {
                 if (claimed.compareAndSet(false, true)) {
                     try {
-                        call.run();
+                        call.make();
                     } finally {
                         ended.release();
                     }

@@ -146,12 +146,12 @@ public interface Ownership {
      * commits after the partition was granted to another one.
      *
      * <p>Saves commit in order. A save replaces an earlier one that was not sent yet, and both complete together. They stay pending while there is no
-     * controller. A save is accepted until {@link Workload#release} has returned and all guarded actions have ended. A planned hand-over waits
+     * controller or no lease. A save is accepted until {@link Workload#release} has returned and all guarded actions have ended. A planned hand-over waits
      * for it within its time limit, even if nobody waits for the stage.
      *
      * @return a stage that completes when the value or a later one is committed. It fails with {@link NotOwnerException} if the ownership has
      *     ended and the value was not stored. It fails with a {@link io.muster.error.MusterException} of the code {@code UNKNOWN_OUTCOME} if the
-     *     ownership ended while the save was in progress, and {@code FAILED_PRECONDITION} if the quota is full.
+     *     ownership ended while the save was in progress, or its work still runs a release timeout after the end of its lease, and {@code FAILED_PRECONDITION} if the quota is full.
      * @throws IllegalArgumentException if the value is longer than {@link #MAX_CHECKPOINT_BYTES}
      * @since 0.4.0
      */

@@ -83,7 +83,7 @@ public interface Workload {
      * {@link Preparation#properties} and {@link Ownership#resource}.
      *
      * @param properties all properties of the resource; immutable
-     * @throws Exception is logged; the call is not retried
+     * @throws Exception is logged, and the call is retried with backoff; the partition stays where it is
      * @since 0.2.0
      */
     default void propertiesChanged(Partition partition, Map<String, String> properties) throws Exception {}
@@ -169,9 +169,10 @@ public interface Workload {
      *
      * <p>Starts only while this broker has a lease, so a broker that is fenced or cut off drops nothing until it is back.
      *
-     * <p>Not called for a durable replica that a restored or recovered quorum does not know of: its data may be the only copy.
+     * <p>Not called for a durable replica that a restored or recovered quorum does not know of: its data may be the only copy. Nor for a
+     * resource that has weaker guarantees than this member has declared.
      *
-     * @throws Exception is logged; the call is not retried
+     * @throws Exception is logged, and the call is retried with backoff, unless a partition with this name and number is prepared first
      */
     default void drop(Partition partition) throws Exception {}
 

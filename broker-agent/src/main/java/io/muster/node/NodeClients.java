@@ -41,7 +41,13 @@ record NodeClients(
         };
         Agent made = new Agent(
                 NodeSettings.agent(
-                        config, storage, incarnation, marks.found(), host.data().apply(storage), workload),
+                        config,
+                        storage,
+                        incarnation,
+                        marks.found(),
+                        host.data().apply(storage),
+                        host.declared(),
+                        workload),
                 workload,
                 new AgentListeners(agentMetrics, new AgentListeners(memory, host.listener())),
                 agentMetrics,

@@ -2,6 +2,7 @@ package io.muster.node;
 
 import io.muster.agent.Workload;
 import io.muster.agent.core.base.AgentSettings;
+import io.muster.agent.core.base.Guarantees;
 import io.muster.agent.core.base.LocalData;
 import io.muster.agent.core.base.UnfinishedLead;
 import io.muster.agent.work.Restricted;
@@ -11,6 +12,7 @@ import io.muster.metadata.storage.StorageIdentity;
 import io.muster.net.HostPort;
 import io.muster.node.config.NodeConfig;
 import java.util.List;
+import java.util.Map;
 
 /** Derives the agent's settings from the node's config. Stateless. */
 final class NodeSettings {
@@ -22,6 +24,7 @@ final class NodeSettings {
             String incarnation,
             List<UnfinishedLead> diedLeading,
             LocalData data,
+            Map<String, Guarantees> declared,
             Workload workload) {
         StorageIdentity identity = storage.identity();
         HostPort advertised = config.advertisedListener();
@@ -36,6 +39,7 @@ final class NodeSettings {
                 .configured(config.settings())
                 .diedLeading(diedLeading)
                 .data(data)
+                .declared(declared)
                 .workload(Restricted.of(workload))
                 .logMemory(new StoredLogMemory(storage, FeedClient.othersThan(advertised.toString(), servers), data))
                 .version(NodeVersion.CURRENT)

@@ -11,9 +11,18 @@ final class ShutdownHook implements AutoCloseable {
         this.hook = hook;
     }
 
-    /** @throws MusterException FAILED_PRECONDITION if the JVM is already shutting down */
-    static ShutdownHook install(int nodeId, Runnable close) {
-        Thread hook = new Thread(close, "muster-shutdown-" + nodeId);
+    /**
+     * @param onExit runs on the thread that ends the JVM, which starts the hooks. That may be a virtual one, which no hook could find.
+     * @throws MusterException FAILED_PRECONDITION if the JVM is already shutting down
+     */
+    static ShutdownHook install(int nodeId, Runnable onExit, Runnable close) {
+        Thread hook = new Thread(close, "muster-shutdown-" + nodeId) {
+            @Override
+            public void start() {
+                onExit.run();
+                super.start();
+            }
+        };
         try {
             Runtime.getRuntime().addShutdownHook(hook);
         } catch (IllegalStateException e) {

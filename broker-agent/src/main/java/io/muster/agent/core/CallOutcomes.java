@@ -8,6 +8,7 @@ import io.muster.agent.core.port.AgentListener;
 import io.muster.agent.core.port.Callback;
 import io.muster.agent.core.port.CallbackKind;
 import io.muster.agent.core.port.OwnershipHandle;
+import io.muster.agent.core.replica.FailedCall;
 import io.muster.agent.core.replica.Grant;
 import io.muster.agent.core.replica.LocalReplica;
 import io.muster.agent.core.replica.ReplicaValidity;
@@ -16,6 +17,7 @@ import io.muster.agent.core.rollout.FailedPartitions.Kind;
 import io.muster.logging.SafeLogger;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.event.Level;
 
 /** Applies the retry policy to the results of calls, and to the failures that the application declares. Not thread-safe. */
 final class CallOutcomes {
@@ -45,6 +47,9 @@ final class CallOutcomes {
         };
         if (isRetried && !replica.hasFailed()) {
             repeatIfFailed(replica, call.kind(), failure, nowNs);
+        } else if (failure != null
+                && (call.kind() == CallbackKind.DROP || call.kind() == CallbackKind.PROPERTIES_CHANGED)) {
+            repeatQuietly(replica, call.kind(), failure, nowNs);
         } else {
             ignore(replica, call.kind(), failure);
         }
@@ -138,6 +143,20 @@ final class CallOutcomes {
             reports.vitals().gaveUp(replica.partition(), reason, nowNs);
             LOG.warn("Broker {}: the application has given up {}: {}", me, replica.partition(), reason);
         }
+    }
+
+    private void repeatQuietly(LocalReplica replica, CallbackKind kind, Throwable failure, long nowNs) {
+        FailedCall failed = retries.repeat(replica, kind, nowNs);
+        listener.callbackFailed(replica.partition(), kind, failure);
+        LOG.log(
+                Integer.bitCount(failed.failures()) == 1 ? Level.WARN : Level.DEBUG,
+                "Broker {}: {} of {} failed (attempt {}); next attempt in {} s",
+                me,
+                kind,
+                replica.partition(),
+                failed.failures(),
+                (failed.retryAtNs() - nowNs) / 1_000_000_000L,
+                failure);
     }
 
     private void ignore(LocalReplica replica, CallbackKind kind, @Nullable Throwable failure) {

@@ -179,6 +179,9 @@ final class LocalReplicas {
                 replica = new LocalReplica(assignment.partition());
                 replicas.put(assignment.partition(), replica);
             }
+            if (state != null) {
+                steps.assigned(state.resource());
+            }
             if (state != null && overlaps.check(replica.ownership(), state)) {
                 reports.vitals().overlapped(nowNs);
             }

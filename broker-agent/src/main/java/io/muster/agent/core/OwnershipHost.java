@@ -6,10 +6,8 @@ import io.muster.agent.core.port.OwnershipHandle;
 import io.muster.agent.core.report.JobReports;
 import io.muster.agent.core.report.LoadMeter;
 import io.muster.agent.core.report.LongActions;
-import io.muster.agent.core.rollout.FailingJobs;
 import io.muster.agent.core.session.FeedIntake;
 import io.muster.metadata.image.MetadataImage;
-import org.jspecify.annotations.Nullable;
 
 /** Passes what the application does with an ownership to the parts of the agent that report it. Any thread may call it. */
 final class OwnershipHost implements OwnershipHandle.Host {
@@ -19,23 +17,15 @@ final class OwnershipHost implements OwnershipHandle.Host {
     private final LoadMeter loads;
     private final LongActions longActions;
     private final JobReports jobs;
-    private final FailingJobs failingJobs;
 
     OwnershipHost(
-            int me,
-            FeedIntake feed,
-            AgentOutputs outputs,
-            LoadMeter loads,
-            LongActions longActions,
-            JobReports jobs,
-            FailingJobs failingJobs) {
+            int me, FeedIntake feed, AgentOutputs outputs, LoadMeter loads, LongActions longActions, JobReports jobs) {
         this.me = me;
         this.feed = feed;
         this.outputs = outputs;
         this.loads = loads;
         this.longActions = longActions;
         this.jobs = jobs;
-        this.failingJobs = failingJobs;
     }
 
     @Override
@@ -61,11 +51,6 @@ final class OwnershipHost implements OwnershipHandle.Host {
     @Override
     public void acts(OwnershipHandle ownership) {
         longActions.add(ownership);
-    }
-
-    @Override
-    public void jobEnded(OwnershipHandle ownership, @Nullable String failure) {
-        failingJobs.runEnded(ownership, failure);
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.muster.agent.Workload;
 import io.muster.agent.core.AgentCore;
 import io.muster.agent.core.ReplicaCounts;
 import io.muster.agent.core.base.AgentSettings;
+import io.muster.agent.core.base.Guarantees;
 import io.muster.agent.core.lease.SuspendAwareClock;
 import io.muster.agent.core.port.AgentListener;
 import io.muster.agent.core.port.AgentListeners;
@@ -32,6 +33,7 @@ import io.muster.error.MusterException;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.rpc.v1.LeasePromise;
+import io.muster.rpc.v1.ResourceInfo;
 import io.muster.rpc.v1.WatchControllerRequest;
 import io.muster.rpc.v1.WatchRequest;
 import io.muster.task.ComputeSlots;
@@ -445,6 +447,12 @@ public final class Agent implements AutoCloseable {
     public void failReplica(Partition partition, boolean dataLost, String reason) {
         core.failReplica(partition, dataLost, reason, CLOCK.getAsLong());
         inbox.wake();
+    }
+
+    /** The controller has found or created a declared resource. */
+    public void declarationAnswered(ResourceInfo found) {
+        Guarantees existing = Guarantees.of(found.getStateKind(), found.getOwnership(), found.getFailures());
+        inbox.add((agent, nowNs) -> agent.declarationAnswered(found.getName(), found.getResourceId(), existing, nowNs));
     }
 
     /** Tells the cluster whether the application is ready to own work; true from the start. */

@@ -1,5 +1,8 @@
 package io.muster.agent.work;
 
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +17,9 @@ public final class Boundary {
         void make() throws Exception;
     }
 
+    private static final ScopedValue<Boundary> CURRENT = ScopedValue.newInstance();
+    private static final Set<Thread> BORROWED = ConcurrentHashMap.newKeySet();
+
     private final ThreadLocal<Boolean> inside = new ThreadLocal<>();
 
     /** Makes the call on this thread; returns what it threw, null if it returned. Throws nothing. */
@@ -27,7 +33,10 @@ public final class Boundary {
         Boolean before = inside.get();
         inside.set(true);
         try {
-            call.make();
+            ScopedValue.where(CURRENT, this).call(() -> {
+                call.make();
+                return true;
+            });
             return null;
         } catch (Throwable thrown) { // an Error too: it concerns this call only
             return ApplicationFailure.of(thrown);
@@ -37,6 +46,39 @@ public final class Boundary {
             }
             restore(thread, name, priority, loader);
         }
+    }
+
+    /** For a workload that passes this thread's call on to a thread of the application, which is then inside the call too. */
+    public static Call handOver(Call call) {
+        if (!CURRENT.isBound()) {
+            return call;
+        }
+        Boundary boundary = CURRENT.get();
+        return () -> boundary.makeOnBorrowedThread(call);
+    }
+
+    private void makeOnBorrowedThread(Call call) throws Exception {
+        Boolean before = inside.get();
+        inside.set(true);
+        boolean isNew = BORROWED.add(Thread.currentThread());
+        try {
+            ScopedValue.where(CURRENT, this).call(() -> {
+                call.make();
+                return true;
+            });
+        } finally {
+            if (isNew) {
+                BORROWED.remove(Thread.currentThread());
+            }
+            if (before == null) {
+                inside.remove();
+            }
+        }
+    }
+
+    /** The application's threads that are inside a {@linkplain #handOver call} now. They may be virtual, which the JVM does not list. */
+    public static Stream<Thread> borrowedThreads() {
+        return BORROWED.stream();
     }
 
     private static void restore(Thread thread, String name, int priority, @Nullable ClassLoader loader) {

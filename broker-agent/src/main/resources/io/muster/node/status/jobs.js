@@ -19,6 +19,7 @@ function activity({activity: name, state}) {
 
 /** @param {Message} state */
 function outcome(state) {
+  if (+state.cutShortRuns) return badge('warn', +state.cutShortRuns > 1 ? `cut short ${state.cutShortRuns} times` : 'cut short');
   if (state.outcome === 'SUCCEEDED') return badge('good', 'succeeded');
   if (state.outcome !== 'FAILED') return +state.lastStartMs ? 'unknown' : '';
   return html`${badge('bad', +state.failures > 1 ? `failed ${state.failures} times` : 'failed')} <span class="error">${state.error}</span>`;

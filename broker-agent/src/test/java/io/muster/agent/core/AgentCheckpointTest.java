@@ -225,23 +225,67 @@ class AgentCheckpointTest {
     }
 
     @Test
-    void afterALapseTheSameEpochIsLedOnlyWhenTheSaveInFlightHasAResult() {
+    void savesThatALapseHasHeldBackCommitBeforeTheNextLead() {
         Ownership old = rig.leading(1, ME).owned();
         var inFlight = save(old, "in flight");
         rig.pass(2500);
-        assertFails(inFlight, ErrorCode.UNKNOWN_OUTCOME, "orders/0");
-        assertNotStored(save(old, "after the lapse"));
+        var inRelease = save(old, "in release");
         rig.returnAll();
+        rig.pass(600_000);
         rig.renewAfterReconnect();
         rig.passWithLease(1000);
-        assertThat(rig.calls).isEmpty();
-        assertThat(lastSent().getUrgent()).isTrue();
+        assertThat(List.of(inFlight, inRelease)).noneMatch(CompletableFuture::isDone);
 
         storeLast();
+        assertThat(rig.calls).isEmpty();
+        storeLast();
 
+        assertThat(inRelease).isCompleted();
         assertThat(rig.callKinds()).containsExactly(CallbackKind.LEAD);
         assertThat(rig.owned().epoch()).isEqualTo(old.epoch());
-        assertThat(rig.owned().checkpoint()).contains("in flight".getBytes(UTF_8));
+        assertThat(rig.owned().checkpoint()).contains("in release".getBytes(UTF_8));
+    }
+
+    @Test
+    void aSaveThatALapseHasHeldBackFailsAtAnotherEpoch() {
+        Ownership old = rig.leading(1, ME, 2).owned();
+        rig.pass(5000);
+        var held = save(old, "in release");
+        rig.returnAll();
+
+        rig.apply(rig.log.change("orders", edit -> edit.leader(2)));
+
+        assertNotStored(held);
+    }
+
+    @Test
+    void aReleaseThatWaitsForItsSaveWithoutALeaseGoesOnAndTheValueIsKept() {
+        Ownership old = rig.leading(1, ME).owned();
+        rig.pass(5000);
+        var held = save(old, "in release");
+        assertThat(held).isNotDone();
+
+        rig.pass(rig.settings.releaseTimeoutMs() + 1000);
+        assertFails(held, ErrorCode.UNKNOWN_OUTCOME, "orders/0");
+        rig.returnAll();
+        rig.renewAfterReconnect();
+        storeLast();
+
+        assertThat(rig.owned().checkpoint()).contains("in release".getBytes(UTF_8));
+    }
+
+    @Test
+    void aStopWithoutALeaseDoesNotWaitForASave() {
+        Ownership old = rig.leading(1, ME).owned();
+        rig.pass(5000);
+        var held = save(old, "in release");
+        rig.returnAll();
+
+        rig.core.leave(rig.nowNs);
+        rig.tick();
+
+        assertNotStored(held);
+        assertThat(rig.outcomes).hasSize(1);
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.muster.agent.core;
 import io.muster.agent.Ownership;
 import io.muster.agent.Partition;
 import io.muster.agent.core.base.AgentSettings;
+import io.muster.agent.core.base.Guarantees;
 import io.muster.agent.core.base.LocalData;
 import io.muster.agent.core.lease.LeaseClock;
 import io.muster.agent.core.port.AgentListener;
@@ -11,6 +12,8 @@ import io.muster.agent.core.port.AgentState;
 import io.muster.agent.core.port.Callback;
 import io.muster.agent.core.port.CallbackKind;
 import io.muster.agent.core.port.ElectionEntries;
+import io.muster.agent.core.port.JobPort;
+import io.muster.agent.core.port.JobUpdate;
 import io.muster.agent.core.port.OwnershipHandle;
 import io.muster.agent.core.port.ReleaseOutcome;
 import io.muster.agent.script.LogScript;
@@ -19,6 +22,7 @@ import io.muster.log.v1.BrokerState;
 import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.Applied;
+import io.muster.metadata.image.JobRecord;
 import io.muster.rpc.v1.BrokerVitals;
 import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.LeasePromise;
@@ -33,9 +37,12 @@ import io.muster.rpc.v1.SessionRefused;
 import io.muster.rpc.v1.SessionUp;
 import io.muster.rpc.v1.StatusUpdate;
 import io.muster.rpc.v1.VoterSet;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -99,11 +106,16 @@ final class AgentRig implements AgentOutputs, AgentListener {
     }
 
     AgentRig(Settings configured, LocalData data) {
+        this(configured, data, Map.of());
+    }
+
+    AgentRig(Settings configured, LocalData data, Map<String, Guarantees> declared) {
         settings = AgentSettings.builder(LogScript.CLUSTER, ME, "inc-1", "dir-1")
                 .advertised("host1", 7001)
                 .bootstrapServers(List.of("a:1", "b:1", "c:1"))
                 .configured(configured)
                 .data(data)
+                .declared(declared)
                 .build();
         LeaseClock current = new LeaseClock() {
             @Override
@@ -233,6 +245,17 @@ final class AgentRig implements AgentOutputs, AgentListener {
     @Override
     public void overlapped(Ownership ownership, int otherBroker, long otherEpoch) {
         overlaps++;
+    }
+
+    private final Map<Ownership, JobRecord> jobs = new HashMap<>();
+
+    /** A run of the ownership's periodic job has ended; {@code failure} is null if it has succeeded. */
+    void endRun(Ownership ownership, @Nullable String failure) {
+        JobRecord after =
+                jobs.getOrDefault(ownership, JobRecord.NONE).withOutcome(Instant.EPOCH, Instant.EPOCH, failure, null);
+        jobs.put(ownership, after);
+        JobPort.of(ownership)
+                .report(new JobUpdate(this, after.state(), true, after.state().getFailures(), null, () -> {}));
     }
 
     // ---- time

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.muster.agent.Ownership;
 import io.muster.agent.core.lease.LeaseClock;
 import io.muster.agent.core.port.CallbackKind;
+import io.muster.agent.core.port.JobPort;
 import io.muster.agent.core.port.OwnershipHandle;
 import io.muster.log.v1.BrokerState;
 import io.muster.log.v1.FailurePolicy;
@@ -22,7 +23,7 @@ class AgentRunInterruptTest {
 
     private Ownership beginRun() {
         OwnershipHandle ownership = (OwnershipHandle) rig.owned();
-        ownership.addRun(interrupts::add);
+        JobPort.of(ownership).addRun(interrupts::add);
         ownership.hold();
         return ownership;
     }

@@ -8,6 +8,7 @@ import io.muster.agent.core.port.JobUpdate;
 import io.muster.agent.core.port.OwnershipHandle;
 import io.muster.agent.core.port.ReleaseOutcome;
 import io.muster.agent.core.report.JobReports;
+import io.muster.agent.core.rollout.FailingJobs;
 import io.muster.rpc.v1.JobOrder;
 import io.muster.rpc.v1.JobReport;
 import io.muster.rpc.v1.JobState;
@@ -35,17 +36,21 @@ class JobReportsTest {
     private final List<Integer> ordered = new ArrayList<>();
     private long nowNs;
 
-    private final JobReports reports = new JobReports(() -> nowNs, Runnable::run, new AgentListener() {
-        @Override
-        public void jobsBegan(String resource, Supplier<JobFigures> figures) {
-            meters.put(resource, figures);
-        }
+    private final JobReports reports = new JobReports(
+            () -> nowNs,
+            Runnable::run,
+            new AgentListener() {
+                @Override
+                public void jobsBegan(String resource, Supplier<JobFigures> figures) {
+                    meters.put(resource, figures);
+                }
 
-        @Override
-        public void jobsEnded(String resource) {
-            meters.remove(resource);
-        }
-    });
+                @Override
+                public void jobsEnded(String resource) {
+                    meters.remove(resource);
+                }
+            },
+            new FailingJobs());
 
     private List<OwnershipHandle> lead(int partitions) {
         List<OwnershipHandle> owned = new AgentRig()
@@ -63,6 +68,7 @@ class JobReportsTest {
                         this,
                         state,
                         true,
+                        state.getFailures(),
                         Duration.ofSeconds(10),
                         () -> ordered.add(ownership.partition().number())));
     }

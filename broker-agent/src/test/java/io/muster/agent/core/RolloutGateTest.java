@@ -150,7 +150,7 @@ class RolloutGateTest {
         offer("orders");
         rig.returnAll();
         RolloutVerdict.Failure.Builder failure = judgeOrders();
-        ((OwnershipHandle) rig.owned()).jobEnded("no such column");
+        rig.endRun(rig.owned(), "no such column");
         assertThat(after(1_000)).isEqualTo(State.FAILED);
 
         hangAndRegain(hangsInAction, () -> failure.setServedElsewhere(true));
@@ -178,10 +178,10 @@ class RolloutGateTest {
         rig.returnAll();
         judgeOrders();
         OwnershipHandle job = (OwnershipHandle) rig.owned();
-        job.jobEnded("no such column");
+        rig.endRun(job, "no such column");
         assertThat(after(60_000)).isEqualTo(State.FAILED);
 
-        job.jobEnded(null);
+        rig.endRun(job, null);
         assertThat(after(9_800)).isEqualTo(State.FAILED);
         assertThat(after(600)).isEqualTo(State.PASSED);
     }

@@ -343,20 +343,20 @@ class StatusReportsTest {
     void aJobIsReportedFromItsThirdFailureInARowUntilItSucceedsOrItsOwnershipEnds() {
         OwnershipHandle job =
                 (OwnershipHandle) rig.leading(1, ME).core.ownerships().get(0);
-        Stream.of("down", "down", null, "down", "down").forEach(job::jobEnded);
+        Stream.of("down", "down", null, "down", "down").forEach(failure -> rig.endRun(job, failure));
         assertThat(rig.vitals().getFailingJobs()).isZero();
 
-        job.jobEnded("no driver for jdbc:x://db?password=s3c\nforged");
+        rig.endRun(job, "no driver for jdbc:x://db?password=s3c\nforged");
         assertThat(rig.vitals().getFailingJobs()).isOne();
         assertThat(rig.vitals().getJobFailure())
                 .isEqualTo("orders/0: no driver for jdbc:x://db?password=REDACTED forged");
         assertThat(job.isValid()).isTrue();
         assertThat(rig.heartbeat().getUnhealthyReason()).isEmpty();
 
-        job.jobEnded(null);
+        rig.endRun(job, null);
         assertThat(rig.vitals().getFailingJobs()).isZero();
 
-        Stream.of("down", "down", "down", "down").forEach(job::jobEnded);
+        Stream.of("down", "down", "down", "down").forEach(failure -> rig.endRun(job, failure));
         assertThat(rig.vitals().getFailingJobs()).isOne();
         job.refuseActions();
         assertThat(rig.vitals().getFailingJobs()).isZero();

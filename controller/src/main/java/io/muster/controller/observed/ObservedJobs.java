@@ -12,6 +12,7 @@ import io.muster.rpc.v1.JobInfo;
 import io.muster.rpc.v1.JobInfo.Activity;
 import io.muster.rpc.v1.JobState;
 import io.muster.rpc.v1.PartitionStatus.Service;
+import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -131,6 +132,19 @@ public final class ObservedJobs {
     public Optional<JobInfo> firstFailing() {
         RoaringBitmap slots = failingSlots();
         return slots.isEmpty() ? Optional.empty() : Optional.of(describe(image.partitionAt(slots.first())));
+    }
+
+    /** A job that is cut short again and again, and is not paused. */
+    public Optional<JobInfo> firstCutShort(long nowMs) {
+        long steadySinceMs = nowMs - JobRecord.STEADY_RUN.toMillis();
+        return reports.cutShort(image)
+                .filter(state -> observation.service(state) != Service.PAUSED && isJob(state))
+                .sorted(Comparator.comparingInt(PartitionState::slot))
+                .map(this::describe)
+                .filter(job -> job.getState().getCutShortRuns() >= JobRecord.CUTS_MIN)
+                .filter(job ->
+                        job.getActivity() != Activity.RUNNING || job.getState().getRunningSinceMs() > steadySinceMs)
+                .findFirst();
     }
 
     public JobInfo describe(PartitionState state) {

@@ -28,6 +28,7 @@ public final class ReportedJobs {
 
     private final Map<Long, Map<Integer, Entry>> byResource = new ConcurrentHashMap<>();
     private final Set<Key> failing = ConcurrentHashMap.newKeySet();
+    private final Set<Key> cutShort = ConcurrentHashMap.newKeySet();
     private final Set<Integer> incompleteBrokers = ConcurrentHashMap.newKeySet();
     /** Guarded by this. */
     private int size;
@@ -67,10 +68,15 @@ public final class ReportedJobs {
             state = state.toBuilder().setFailing(true).build();
         }
         entries.put(key.partition, new Entry(report.getLeaderEpoch(), state));
-        if (state.getFailing()) {
-            failing.add(key);
+        keepIf(state.getFailing(), failing, key);
+        keepIf(state.getCutShortRuns() >= JobRecord.CUTS_MIN, cutShort, key);
+    }
+
+    private static void keepIf(boolean belongs, Set<Key> keys, Key key) {
+        if (belongs) {
+            keys.add(key);
         } else {
-            failing.remove(key);
+            keys.remove(key);
         }
     }
 
@@ -98,7 +104,10 @@ public final class ReportedJobs {
         Map<Integer, Entry> entries = byResource.remove(deleted.id());
         if (entries != null) {
             size -= entries.size();
-            entries.keySet().forEach(partition -> failing.remove(new Key(deleted.id(), partition)));
+            for (int partition : entries.keySet()) {
+                failing.remove(new Key(deleted.id(), partition));
+                cutShort.remove(new Key(deleted.id(), partition));
+            }
         }
     }
 
@@ -113,7 +122,16 @@ public final class ReportedJobs {
     }
 
     Stream<PartitionState> failing(MetadataImage image) {
-        return failing.stream().flatMap(key -> image.partition(key.resourceId, key.partition).stream());
+        return statesOf(failing, image);
+    }
+
+    /** The jobs whose last {@link JobRecord#CUTS_MIN} runs were cut short. */
+    Stream<PartitionState> cutShort(MetadataImage image) {
+        return statesOf(cutShort, image);
+    }
+
+    private static Stream<PartitionState> statesOf(Set<Key> keys, MetadataImage image) {
+        return keys.stream().flatMap(key -> image.partition(key.resourceId, key.partition).stream());
     }
 
     /** True if the broker may lead jobs that it has not reported yet. */

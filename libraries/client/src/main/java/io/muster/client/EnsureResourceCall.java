@@ -127,7 +127,7 @@ final class EnsureResourceCall {
     private ResourceInfo checked(ResourceInfo found) {
         refuseIfAny(
                 spec.differences(found),
-                "To add partitions, see 'muster resources grow --help'; for other changes, delete the resource first.");
+                "To add partitions, see 'muster resources grow --help'; for other changes, delete the resource first, which drops its data.");
         List<String> differences = new ResourceChange(found, spec).differences();
         if (!differences.isEmpty()) {
             LOG.warn(

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 
 /** One attempt to create many resources, which does not wait for brokers. Blocks. Used once, by one thread. */
 final class EnsureResourcesCall {
@@ -25,11 +26,17 @@ final class EnsureResourcesCall {
     private final ChangeOptions options;
     private final Map<String, ResourceSpec> specs;
     private final Map<String, MusterException> failures = new HashMap<>();
+    private Consumer<ResourceInfo> onFound = found -> {};
 
     EnsureResourcesCall(AdminCalls calls, Map<String, ResourceSpec> specs) {
         this.calls = calls;
         this.options = calls.by(ChangeOptions.getDefaultInstance());
         this.specs = specs;
+    }
+
+    EnsureResourcesCall onFound(Consumer<ResourceInfo> action) {
+        onFound = action;
+        return this;
     }
 
     /** Returns, by name, why a resource is not as specified; see {@link EnsureResourceCall#checkDeclaration}. */
@@ -67,6 +74,7 @@ final class EnsureResourcesCall {
             String name = request.getResources(i).getName();
             Outcome outcome = reply.getOutcomes(i);
             if (outcome.hasResource()) {
+                onFound.accept(outcome.getResource());
                 check(name, outcome.getResource());
             } else {
                 failures.put(name, refusal(outcome));

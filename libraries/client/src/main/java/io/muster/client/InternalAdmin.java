@@ -2,8 +2,10 @@ package io.muster.client;
 
 import io.muster.client.transport.Channels;
 import io.muster.error.MusterException;
+import io.muster.rpc.v1.ResourceInfo;
 import java.time.Duration;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /** What a node needs of {@link MusterAdmin} beyond the public API. Not for applications: it can change in any release. Stateless. */
 public final class InternalAdmin {
@@ -17,9 +19,11 @@ public final class InternalAdmin {
     /**
      * One attempt of {@link MusterAdmin#ensureResource} for each spec, on this thread, which does not wait for brokers.
      *
+     * @param onFound gets each resource that exists, whether or not it is as specified
      * @return by name, why a resource is not as specified
      */
-    public static Map<String, MusterException> ensureNow(MusterAdmin admin, Map<String, ResourceSpec> specs) {
-        return admin.resourcesCall(specs).run();
+    public static Map<String, MusterException> ensureNow(
+            MusterAdmin admin, Map<String, ResourceSpec> specs, Consumer<ResourceInfo> onFound) {
+        return admin.resourcesCall(specs).onFound(onFound).run();
     }
 }

@@ -36,6 +36,12 @@ public record JobRecord(
     /** A job that is soon due again is failing after this many failures in a row. */
     public static final int FAILURES_MIN = 3;
 
+    /** Health warns of a job after this many runs in a row were cut short. */
+    public static final int CUTS_MIN = 3;
+
+    /** A run that lasts this long is in no loop of repeats. It may be one that never ends. */
+    public static final Duration STEADY_RUN = Duration.ofMinutes(10);
+
     private static final Duration SOON = Duration.ofMinutes(1);
     private static final Instant LATEST = Instant.parse("9999-01-01T00:00:00Z");
     private static final int TEXT_CHARS_MAX = 300;
@@ -186,8 +192,7 @@ public record JobRecord(
      * @param dueAgain null if that is not known
      */
     public JobRecord withOutcome(Instant start, Instant end, @Nullable String failure, @Nullable Instant dueAgain) {
-        JobState.Builder ended =
-                state.toBuilder().setLastStartMs(toMs(start)).setLastDurationMs(toMs(end) - toMs(start));
+        JobState.Builder ended = withTimes(start, end).clearCutShortRuns();
         if (failure == null) {
             return with(ended.setOutcome(Outcome.SUCCEEDED)
                     .setLastSuccessMs(toMs(end))
@@ -201,6 +206,20 @@ public record JobRecord(
                 .setError(line(failure))
                 .setFailures(failures)
                 .setFailing(state.getFailing() || waitsLong || failures >= FAILURES_MIN));
+    }
+
+    /** Adds a run that Muster has cut short. A field says so, and not an outcome, because 0.6.0 cannot parse an unknown one. */
+    public JobRecord withCut(Instant start, Instant end) {
+        return with(withTimes(start, end).clearOutcome().setCutShortRuns(state.getCutShortRuns() + 1));
+    }
+
+    /** True if the last run is still to be repeated. */
+    public boolean isCutShort() {
+        return state.getCutShortRuns() > 0;
+    }
+
+    private JobState.Builder withTimes(Instant start, Instant end) {
+        return state.toBuilder().setLastStartMs(toMs(start)).setLastDurationMs(toMs(end) - toMs(start));
     }
 
     private JobRecord with(JobState.Builder changed) {

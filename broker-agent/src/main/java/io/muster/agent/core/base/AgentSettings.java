@@ -24,6 +24,7 @@ import java.util.OptionalLong;
  * @param rack failure domain; empty for none
  * @param applicationVersion the version of the application; empty for none
  * @param workload the work that this process can run
+ * @param declared by name, what the application has declared for the resources that it handles
  * @param tags labels that placement may ask for
  * @param capacity relative capacity in hundredths of a share
  * @param replicaLimit how many replicas this process has memory for; 0 for unknown
@@ -65,6 +66,7 @@ public record AgentSettings(
         String rack,
         String applicationVersion,
         HandledResources workload,
+        Map<String, Guarantees> declared,
         Map<String, String> tags,
         int capacity,
         int replicaLimit,
@@ -93,6 +95,7 @@ public record AgentSettings(
         String version) {
     /** @throws MusterException INVALID_ARGUMENT if a value is missing or makes no sense */
     public AgentSettings {
+        declared = Map.copyOf(declared);
         tags = Map.copyOf(tags);
         endpoints = Map.copyOf(endpoints);
         bootstrapServers = List.copyOf(bootstrapServers);

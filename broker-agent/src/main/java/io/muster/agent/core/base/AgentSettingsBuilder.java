@@ -28,6 +28,7 @@ public final class AgentSettingsBuilder {
     private LogMemory logMemory = LogMemory.NONE;
     private int replicaLimit;
     private HandledResources workload = HandledResources.ALL;
+    private Map<String, Guarantees> declared = Map.of();
     private String version = "";
     private Settings settings = Settings.DEFAULTS;
 
@@ -92,6 +93,12 @@ public final class AgentSettingsBuilder {
         return this;
     }
 
+    /** By name, what the application has declared; nothing by default. */
+    public AgentSettingsBuilder declared(Map<String, Guarantees> value) {
+        declared = value;
+        return this;
+    }
+
     /** The version of this software, for people; empty unless called. */
     public AgentSettingsBuilder version(String value) {
         version = value;
@@ -119,6 +126,7 @@ public final class AgentSettingsBuilder {
                 settings.find(BrokerKeys.RACK).orElse(""),
                 settings.find(BrokerKeys.VERSION).orElse(""),
                 workload,
+                declared,
                 settings.find(BrokerKeys.TAGS).orElse(Map.of()),
                 settings.get(BrokerKeys.CAPACITY),
                 settings.find(BrokerKeys.REPLICAS_MAX).orElse(replicaLimit),

@@ -23,6 +23,9 @@ public final class PrepareAdmission {
     /** The replicas that are no longer assigned and not yet gone, by name. */
     private final Map<Name, Set<LocalReplica>> dropping = new HashMap<>();
 
+    /** Those that only wait to repeat a failed {@code drop}. They hold nothing up, because it may never succeed. */
+    private final Map<Name, Set<LocalReplica>> failedDrops = new HashMap<>();
+
     private final Map<Name, LocalReplica> successors = new HashMap<>();
     private final Set<LocalReplica> waiting = new LinkedHashSet<>();
 
@@ -54,19 +57,30 @@ public final class PrepareAdmission {
 
     /** The replica, or what the image assigns to it, may have changed. */
     public void update(LocalReplica replica) {
-        if (!replica.isAssigned() && !replica.isGone()) {
-            dropping.computeIfAbsent(Name.of(replica), name -> new LinkedHashSet<>(2))
-                    .add(replica);
-        } else if (!dropping.isEmpty()) {
-            dropping.computeIfPresent(Name.of(replica), (name, same) -> {
-                same.remove(replica);
-                return same.isEmpty() ? null : same;
-            });
-        }
+        keepIf(!replica.isAssigned() && !replica.isGone() && !replica.onlyOwesDrop(), dropping, replica);
+        keepIf(replica.onlyOwesDrop(), failedDrops, replica);
         if (!replica.isAssigned()) {
             waiting.remove(replica);
             successors.remove(Name.of(replica), replica);
         }
+    }
+
+    private static void keepIf(boolean belongs, Map<Name, Set<LocalReplica>> byName, LocalReplica replica) {
+        if (belongs) {
+            byName.computeIfAbsent(Name.of(replica), name -> new LinkedHashSet<>(2))
+                    .add(replica);
+        } else if (!byName.isEmpty()) {
+            byName.computeIfPresent(Name.of(replica), (name, same) -> {
+                same.remove(replica);
+                return same.isEmpty() ? null : same;
+            });
+        }
+    }
+
+    /** Removes and returns the replicas whose {@code drop}, if it were repeated, would delete what this one prepares. */
+    public Set<LocalReplica> takeFailedDrops(LocalReplica successor) {
+        Set<LocalReplica> same = failedDrops.isEmpty() ? null : failedDrops.remove(Name.of(successor));
+        return same == null ? Set.of() : same;
     }
 
     /** Removes and returns those that wait and may begin now that {@code gone} is gone. Each must ask again. */

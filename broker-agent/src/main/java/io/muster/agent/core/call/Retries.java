@@ -2,7 +2,9 @@ package io.muster.agent.core.call;
 
 import io.muster.agent.RetryLater;
 import io.muster.agent.core.base.Nanos;
+import io.muster.agent.core.port.CallbackKind;
 import io.muster.agent.core.replica.Attempts;
+import io.muster.agent.core.replica.FailedCall;
 import io.muster.agent.core.replica.LocalReplica;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -18,6 +20,9 @@ public final class Retries {
     /** Replicas whose application threw {@link RetryLater}; also while it is being called again. */
     private final Set<LocalReplica> waiting = new LinkedHashSet<>();
 
+    /** Replicas with a {@link FailedCall} that is not due yet. */
+    private final Set<LocalReplica> repeating = new LinkedHashSet<>();
+
     private long nextNs = Nanos.NEVER;
 
     /** The call has done its work. */
@@ -31,6 +36,14 @@ public final class Retries {
         replica.attempts().failed(failure, nowNs);
         waiting.remove(replica);
         schedule(replica);
+    }
+
+    /** Its {@code drop} or {@code propertiesChanged} failed. */
+    public FailedCall repeat(LocalReplica replica, CallbackKind kind, long nowNs) {
+        FailedCall failed = replica.repeatLater(kind, nowNs);
+        repeating.add(replica);
+        nextNs = Math.min(nextNs, failed.retryAtNs());
+        return failed;
     }
 
     /** The application has given up what it led. */
@@ -96,6 +109,17 @@ public final class Retries {
                 due.add(replica);
             } else {
                 nextNs = Math.min(nextNs, attempts.retryAtNs());
+            }
+        }
+        for (LocalReplica replica : List.copyOf(repeating)) {
+            FailedCall failed = replica.failedCall();
+            if (failed == null || !isStillHere.test(replica)) {
+                repeating.remove(replica);
+            } else if (nowNs >= failed.retryAtNs()) {
+                repeating.remove(replica);
+                due.add(replica);
+            } else {
+                nextNs = Math.min(nextNs, failed.retryAtNs());
             }
         }
         return due;

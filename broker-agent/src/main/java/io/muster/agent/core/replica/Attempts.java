@@ -11,7 +11,7 @@ import io.muster.task.ExponentialBackoff;
  */
 public final class Attempts {
     private static final long MAX_WAITING_NS = RetryLater.PATIENCE.toNanos();
-    private static final ExponentialBackoff BACKOFF_NS = new ExponentialBackoff(1_000_000_000L, 60_000_000_000L);
+    static final ExponentialBackoff BACKOFF_NS = new ExponentialBackoff(1_000_000_000L, 60_000_000_000L);
     /** After so many failures in a row the controller is told that this broker cannot do it. */
     private static final int FAILURES_BEFORE_REPORT = 3;
 

@@ -24,7 +24,7 @@ public enum ReplicaPhase {
     /** The transition table. */
     boolean mayBecome(ReplicaPhase next) {
         return switch (this) {
-            case EMPTY -> next == CREATING || next == STORED || next == STANDBY;
+            case EMPTY -> next == CREATING || next == STORED || next == STANDBY || next == DROPPING;
             case CREATING -> next == STANDBY || next == STORED || next == EMPTY;
             case STORED -> next == PREPARING || next == DROPPING || next == EMPTY;
             case PREPARING -> next == STANDBY || next == STORED;

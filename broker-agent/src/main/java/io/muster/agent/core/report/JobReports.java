@@ -7,6 +7,7 @@ import io.muster.agent.core.port.JobFigures;
 import io.muster.agent.core.port.JobUpdate;
 import io.muster.agent.core.port.OwnershipHandle;
 import io.muster.agent.core.port.ReleaseOutcome;
+import io.muster.agent.core.rollout.FailingJobs;
 import io.muster.rpc.v1.JobOrder;
 import io.muster.rpc.v1.JobReport;
 import io.muster.rpc.v1.JobState;
@@ -61,6 +62,7 @@ public final class JobReports implements AgentListener {
     private final LongSupplier clock;
     private final Executor application;
     private final AgentListener meters;
+    private final FailingJobs failing;
     private final Map<String, Group> byResource = new LinkedHashMap<>();
     /** These two keep a job beyond its release, so that its last run is reported. */
     private final Map<Partition, Job> urgent = new LinkedHashMap<>();
@@ -71,7 +73,8 @@ public final class JobReports implements AgentListener {
     private List<Long> takenOrders = List.of();
 
     /** @param application runs code of the application on another thread */
-    public JobReports(LongSupplier clock, Executor application, AgentListener meters) {
+    public JobReports(LongSupplier clock, Executor application, AgentListener meters, FailingJobs failing) {
+        this.failing = failing;
         this.clock = clock;
         this.application = application;
         this.meters = meters;
@@ -100,9 +103,10 @@ public final class JobReports implements AgentListener {
             group.jobs.put(partition, jobs);
         }
         Job before = jobs.put(update.job(), new Job(ownership, update, clock.getAsLong()));
-        if (before != null
-                && update.state().getFailures() > before.update.state().getFailures()) {
-            group.failures++;
+        long newFailures = update.ownFailures() - (before == null ? 0 : before.update.ownFailures());
+        if (newFailures != 0) {
+            group.failures += Math.max(0, newFailures);
+            failing.changed(ownership, update.ownFailures(), update.state().getError());
         }
         Job job = shown(jobs);
         JobState state = job.update.state();

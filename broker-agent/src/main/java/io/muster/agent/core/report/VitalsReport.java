@@ -4,6 +4,7 @@ import io.muster.agent.Partition;
 import io.muster.agent.core.base.AgentSettings;
 import io.muster.agent.core.base.ApplicationText;
 import io.muster.agent.core.base.Nanos;
+import io.muster.agent.core.copies.DeclarationCheck;
 import io.muster.agent.core.port.ElectionEntries;
 import io.muster.agent.core.replica.LocalReplica;
 import io.muster.agent.core.rollout.FailingJobs;
@@ -34,6 +35,7 @@ public final class VitalsReport {
     private final Deque<Long> overlapsNs = new ArrayDeque<>();
     private final Deque<Long> giveUpsNs = new ArrayDeque<>();
     private final FailingJobs jobs;
+    private final DeclarationCheck declarations;
     private final FailureRecords failures;
     private final RolloutGate rollout;
     private RolloutEvidence sentEvidence = RolloutEvidence.getDefaultInstance();
@@ -46,10 +48,15 @@ public final class VitalsReport {
 
     /** @param replicas the live table */
     public VitalsReport(
-            AgentSettings settings, Map<Partition, LocalReplica> replicas, ElectionEntries entries, FailingJobs jobs) {
+            AgentSettings settings,
+            Map<Partition, LocalReplica> replicas,
+            ElectionEntries entries,
+            FailingJobs jobs,
+            DeclarationCheck declarations) {
         this.jobs = jobs;
+        this.declarations = declarations;
         this.failures = new FailureRecords(settings);
-        this.rollout = new RolloutGate(settings, replicas, entries, jobs, failures);
+        this.rollout = new RolloutGate(settings, replicas, entries, jobs, failures, declarations);
     }
 
     public RolloutGate rollout() {
@@ -122,6 +129,8 @@ public final class VitalsReport {
                 .setRecentOverlaps(countSince(overlapsNs, nowNs - OVERLAP_WINDOW_NS))
                 .setRecentGiveUps(countSince(giveUpsNs, nowNs - GIVE_UP_WINDOW_NS))
                 .addAllNeverServed(failures.report(nowNs))
+                .setRefusedResource(conflict(false))
+                .setUnprotectedResource(conflict(true))
                 .setRollout(rollout.status())
                 .setLastGiveUp(giveUpsNs.isEmpty() ? "" : lastGiveUp)
                 .build();
@@ -136,6 +145,13 @@ public final class VitalsReport {
             sentEvidence = rollout.evidence();
             update.setRollout(sentEvidence);
         }
+    }
+
+    private String conflict(boolean isServed) {
+        return declarations
+                .firstConflict(isServed)
+                .map(DeclarationCheck.Conflict::problem)
+                .orElse("");
     }
 
     private static void add(Deque<Long> events, long nowNs) {

@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The runs that have failed under this process's open ownerships, as evidence against the process: the {@link RolloutGate} sees each, and the
@@ -23,18 +22,16 @@ public final class FailingJobs {
     private final Map<OwnershipHandle, String> changes = new ConcurrentHashMap<>();
 
     /** @param last the partition and its last exception */
-    private record Streak(int failures, String last) {}
+    private record Streak(long failures, String last) {}
 
-    /** @param failure null if the run succeeded */
-    public void runEnded(OwnershipHandle ownership, @Nullable String failure) {
-        if (failure == null) {
-            if (streaks.remove(ownership) != null) {
-                changes.putIfAbsent(ownership, "");
-            }
+    /** @param failures the runs in a row that have failed, the last one with {@code failure} */
+    public void changed(OwnershipHandle ownership, long failures, String failure) {
+        if (failures == 0) {
+            streaks.remove(ownership);
+            changes.putIfAbsent(ownership, "");
             return;
         }
-        Streak first = new Streak(1, ApplicationText.line(ownership.partition() + ": " + failure));
-        streaks.merge(ownership, first, (old, next) -> new Streak(Math.min(old.failures + 1, FAILURES_MIN), next.last));
+        streaks.put(ownership, new Streak(failures, ApplicationText.line(ownership.partition() + ": " + failure)));
         if (!ownership.refusesActions()) { // otherwise the release may have caused it
             changes.put(ownership, "its job threw " + failure);
         }
@@ -65,7 +62,7 @@ public final class FailingJobs {
     private List<String> failing() {
         streaks.keySet().removeIf(OwnershipHandle::refusesActions);
         return streaks.values().stream()
-                .filter(streak -> streak.failures == FAILURES_MIN)
+                .filter(streak -> streak.failures >= FAILURES_MIN)
                 .map(Streak::last)
                 .toList();
     }

@@ -4,6 +4,7 @@ import io.muster.agent.Partition;
 import io.muster.agent.core.base.AgentSettings;
 import io.muster.agent.core.base.ApplicationText;
 import io.muster.agent.core.base.Nanos;
+import io.muster.agent.core.copies.DeclarationCheck;
 import io.muster.agent.core.port.ElectionEntries;
 import io.muster.agent.core.port.OwnershipHandle;
 import io.muster.agent.core.replica.LocalReplica;
@@ -61,6 +62,7 @@ public final class RolloutGate {
     private final ElectionEntries entries;
     private final FailingJobs jobs;
     private final FailureRecords records;
+    private final DeclarationCheck declarations;
     private final FailedPartitions failures = new FailedPartitions();
     private final PendingPartitions pending = new PendingPartitions();
     /** By resource id. */
@@ -94,8 +96,10 @@ public final class RolloutGate {
             Map<Partition, LocalReplica> replicas,
             ElectionEntries entries,
             FailingJobs jobs,
-            FailureRecords records) {
+            FailureRecords records,
+            DeclarationCheck declarations) {
         this.records = records;
+        this.declarations = declarations;
         this.me = settings.nodeId();
         this.workload = settings.workload();
         this.replicas = replicas;
@@ -287,6 +291,14 @@ public final class RolloutGate {
     }
 
     private RolloutStatus decide(MetadataImage image, Map<Long, List<Failure>> onTrial, long nowNs) {
+        Optional<DeclarationCheck.Conflict> refused = declarations.firstConflict(false);
+        if (refused.isPresent()) {
+            return RolloutStatus.newBuilder()
+                    .setState(State.FAILED_AGAIN)
+                    .addFailedResources(refused.get().resourceId())
+                    .setProblem(refused.get().problem())
+                    .build();
+        }
         List<Failure> holding = onTrial.values().stream()
                 .flatMap(ofResource -> ofResource.stream().filter(this::holds).limit(1))
                 .toList();

@@ -18,7 +18,6 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,9 +51,6 @@ class HandOverGateTest {
 
                 @Override
                 public void acts(OwnershipHandle ownership) {}
-
-                @Override
-                public void jobEnded(OwnershipHandle ownership, @Nullable String failure) {}
 
                 @Override
                 public void jobChanged(OwnershipHandle ownership, JobUpdate job) {}

@@ -21,7 +21,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -37,9 +36,6 @@ class OwnershipHandleTest {
         return new OwnershipHandle(PARTITION, 42, TestLeases.tenure(clock::get, under), new OwnershipHandle.Host() {
             @Override
             public void acts(OwnershipHandle acting) {}
-
-            @Override
-            public void jobEnded(OwnershipHandle ownership, @Nullable String failure) {}
 
             @Override
             public void jobChanged(OwnershipHandle ownership, JobUpdate job) {}

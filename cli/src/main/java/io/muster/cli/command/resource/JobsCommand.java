@@ -54,16 +54,19 @@ public final class JobsCommand extends GroupCommand {
                     .text("STATE", job -> activity(job, nowMs))
                     .text("LAST RUN", job -> time(job.getState().getLastStartMs()))
                     .number("DURATION", job -> duration(job.getState()))
-                    .text(
-                            "OUTCOME",
-                            job -> job.getState().getLastStartMs() == 0
-                                    ? ""
-                                    : word(job.getState().getOutcome()))
+                    .text("OUTCOME", job -> outcome(job.getState()))
                     .text("NEXT RUN", job -> next(job))
                     .wide("LAST SUCCESS", job -> time(job.getState().getLastSuccessMs()))
                     .wide("FAILURES", job -> job.getState().getFailures())
                     .text("ERROR", job -> job.getState().getError())
                     .print(out, reply.getJobsList());
+        }
+
+        private static String outcome(JobState state) {
+            if (state.getCutShortRuns() > 0) {
+                return "cut short" + (state.getCutShortRuns() > 1 ? " " + state.getCutShortRuns() + " times" : "");
+            }
+            return state.getLastStartMs() == 0 ? "" : word(state.getOutcome());
         }
 
         private static String schedule(JobState state) {

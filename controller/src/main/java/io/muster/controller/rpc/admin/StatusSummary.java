@@ -130,6 +130,7 @@ public final class StatusSummary implements LogListener {
         controller.quota().checkpointsFull(image).ifPresent(status::setCheckpointsFull);
         controller.quota().checkpointsNearlyFull(image).ifPresent(status::setCheckpointsNearlyFull);
         observation.jobs().firstFailing().ifPresent(status::setFailingJob);
+        observation.jobs().firstCutShort(status.getNowMs()).ifPresent(status::setCutShortJob);
         addNodes(observation, status);
         addLinks(status);
         addResources(observation, status);

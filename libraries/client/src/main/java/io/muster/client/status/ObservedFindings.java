@@ -8,6 +8,7 @@ import static io.muster.rpc.v1.Finding.Severity.WARNING;
 import io.muster.metadata.image.broker.HandledResources;
 import io.muster.rpc.v1.BrokerInfo;
 import io.muster.rpc.v1.BrokerStatus;
+import io.muster.rpc.v1.BrokerVitals;
 import io.muster.rpc.v1.ClusterStatus;
 import io.muster.rpc.v1.Finding;
 import io.muster.rpc.v1.JobInfo;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import java.util.function.ToLongFunction;
@@ -121,6 +123,9 @@ final class ObservedFindings {
                 closedGates(cluster),
                 giveUps(cluster),
                 failingJobs(cluster),
+                cutShortJob(cluster),
+                weakResource(cluster, CRITICAL, BrokerVitals::getUnprotectedResource),
+                weakResource(cluster, WARNING, BrokerVitals::getRefusedResource),
                 refused(cluster.getRefusedBrokersList()));
     }
 
@@ -246,6 +251,29 @@ final class ObservedFindings {
                         + first.getState().getError(),
                 "muster jobs list --failing",
                 Findings.JOBS_FAIL));
+    }
+
+    private static Optional<Finding> cutShortJob(ClusterStatus cluster) {
+        JobInfo job = cluster.getCutShortJob();
+        String name = job.getResource() + "/" + job.getPartition();
+        return !cluster.hasCutShortJob()
+                ? Optional.empty()
+                : Optional.of(finding(
+                        WARNING,
+                        "The last " + job.getState().getCutShortRuns() + " runs of the periodic job " + name
+                                + " were cut short by hand-overs or expired leases, and none has finished since.",
+                        "muster partitions describe " + name,
+                        Findings.JOBS_FAIL));
+    }
+
+    private static Optional<Finding> weakResource(
+            ClusterStatus cluster, Finding.Severity level, Function<BrokerVitals, String> problem) {
+        Function<BrokerInfo, String> ofBroker =
+                broker -> problem.apply(broker.getObserved().getVitals());
+        List<BrokerInfo> brokers = cluster.getBrokersList().stream()
+                .filter(broker -> !ofBroker.apply(broker).isEmpty())
+                .toList();
+        return failingCallbacks(level, brokers, (first, all) -> "On " + all + ", " + ofBroker.apply(first) + ".");
     }
 
     private static Optional<Finding> giveUps(ClusterStatus cluster) {

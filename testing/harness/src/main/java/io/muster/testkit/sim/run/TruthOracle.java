@@ -145,6 +145,9 @@ final class TruthOracle {
         if (status.hasFailingJob() && cluster.calls().jobs().hasEverFailed(status.getFailingJob())) {
             unexplained.clearFailingJob(); // checkRuns checks that the warning ends
         }
+        if (cluster.checkpoints().jobRuns().wasEverDisturbed(status.getCutShortJob())) {
+            unexplained.clearCutShortJob();
+        }
         StatusReport others = judge(unexplained.build());
         for (Finding finding : others.getFindingsList()) {
             require(

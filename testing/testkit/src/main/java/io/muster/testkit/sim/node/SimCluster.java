@@ -86,7 +86,7 @@ public final class SimCluster {
         this.world = new SimWorld(random.split(), lines);
         SimFeatures features = new SimFeatures(enabled);
         this.nodes = new SimNodes(shape.voters());
-        SimCheckpoints checkpoints = new SimCheckpoints(checks.invariants(), features);
+        SimCheckpoints checkpoints = new SimCheckpoints(checks.invariants(), features, bugs);
         DecisionFaults faults = new DecisionFaults(world, new SplittableRandom(shape.seed() * 31 + 11));
         SimDecisions decisions = new SimDecisions(bugs.maker(), features, nodes, faults, checkpoints);
         this.shared = new Shared(world, checks, bugs, settings, features, decisions);

@@ -110,6 +110,8 @@ public class Rounds {
             afterLastRound(goOn);
         } catch (RuntimeException | AssertionError e) {
             throw new SimulationFailed(plan.shape().toString(), seed(), duration, cluster.trace(), e);
+        } finally {
+            cluster.checkpoints().jobRuns().abortAll();
         }
         return new SimulationResult(
                 seed(),

@@ -1,6 +1,7 @@
 package io.muster.testkit.sim.work;
 
 import io.muster.agent.Ownership;
+import io.muster.agent.core.port.JobPort;
 import io.muster.agent.core.port.OwnershipHandle;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -51,8 +52,8 @@ final class GuardedActions {
                     open.clear();
                 },
                 () -> {});
-        if (ownership.partition().number() % 2 == 1 && ownership instanceof OwnershipHandle handle) {
-            open.add(0, handle.addRun(reason -> host.process().after(0, ends)));
+        if (ownership.partition().number() % 2 == 1) {
+            open.add(0, JobPort.of(ownership).addRun(reason -> host.process().after(0, ends))::close);
         }
         host.process().after(ns, ends);
     }
@@ -100,16 +101,24 @@ final class GuardedActions {
         if (bugs.leavesGuardAtRevoke()) {
             closeAtRevoke(ownership, hold);
         }
+        Runnable ends = observe(ownership);
+        return () -> {
+            ends.run();
+            if (checkpoints.isSteady() || !ownership.isValid()) {
+                checkpoints.save(ownership);
+            }
+            hold.close();
+        };
+    }
+
+    /** Tells the oracles of a guarded action, and returns what ends it for them. */
+    Runnable observe(Ownership ownership) {
         long beganNs = host.process().nowNs();
         journal.actionBegan(ownership.partition(), beganNs);
         Runnable ends = host.actionBegan(ownership);
         return () -> {
             ends.run();
             journal.actionEnded(ownership.partition(), beganNs, host.process().nowNs());
-            if (checkpoints.isSteady() || !ownership.isValid()) {
-                checkpoints.save(ownership);
-            }
-            hold.close();
         };
     }
 

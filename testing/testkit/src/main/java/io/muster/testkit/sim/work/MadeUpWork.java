@@ -11,6 +11,7 @@ import io.muster.agent.core.port.PreparationHandle;
 import io.muster.agent.core.port.ReleaseOutcome;
 import io.muster.agent.work.Application;
 import io.muster.testkit.sim.work.ReplicaFaults.Defect;
+import io.muster.testkit.sim.world.VirtualScheduler;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -43,10 +44,17 @@ final class MadeUpWork extends BrokerWork {
     private final SlowCalls slow;
     private final ReportedLoads loads;
     private final GuardedActions actions;
+    private final CountingJobs jobs;
     private final SimCheckpoints checkpoints;
 
     MadeUpWork(
-            WorkHost host, SimWork work, LocalCopies copies, LocalLogs logs, LocalData data, SplittableRandom random) {
+            WorkHost host,
+            SimWork work,
+            LocalCopies copies,
+            LocalLogs logs,
+            LocalData data,
+            VirtualScheduler scheduler,
+            SplittableRandom random) {
         super(host, work.faults(), copies, random);
         this.store = work.store();
         this.disks = work.data();
@@ -57,6 +65,7 @@ final class MadeUpWork extends BrokerWork {
         this.loads = work.loads();
         this.checkpoints = work.checkpoints();
         this.actions = new GuardedActions(host, work.faults(), slow, journal(), checkpoints, bugs);
+        this.jobs = new CountingJobs(host, work, actions, scheduler);
         if (checkpoints.isEnabled()) {
             saveSoon();
         }
@@ -160,8 +169,12 @@ final class MadeUpWork extends BrokerWork {
             if (callback.kind() == CallbackKind.RELEASE || callback.kind() == CallbackKind.BEFORE_RELEASE) {
                 checkpoints.save(Objects.requireNonNull(callback.ownership()));
             }
+            if (callback.kind() == CallbackKind.RELEASE) {
+                jobs.release(Objects.requireNonNull(callback.ownership()));
+            }
             if (led != null && failure == null) {
                 copies.lead(led);
+                jobs.lead(led);
             } else if (callback.kind() == CallbackKind.BEFORE_RELEASE && failure == null) {
                 write(Objects.requireNonNull(callback.ownership()));
                 copies.writeAll();
@@ -257,10 +270,8 @@ final class MadeUpWork extends BrokerWork {
         if (callback.kind() == CallbackKind.LEAD && faults.leadWaits(host.brokerId(), callback.partition())) {
             return new RetryLater(Duration.ofSeconds(1), "planted: its source does not exist yet");
         }
-        boolean fails = faults.isThrowing()
-                && random.nextInt(200) == 0
-                && callback.kind() != CallbackKind.DROP
-                && callback.kind() != CallbackKind.REPLICAS_CHANGED;
+        boolean fails =
+                faults.isThrowing() && random.nextInt(200) == 0 && callback.kind() != CallbackKind.REPLICAS_CHANGED;
         if (fails) {
             faults.countThrown();
         }
@@ -279,7 +290,7 @@ final class MadeUpWork extends BrokerWork {
 
     @Override
     public void released(Ownership ownership, ReleaseOutcome outcome) {
-        checkpoints.released(ownership, outcome, host.process());
+        checkpoints.released(ownership, outcome, host);
     }
 
     /** Writes for some of the broker's partitions, and runs a guarded action for one of them. */

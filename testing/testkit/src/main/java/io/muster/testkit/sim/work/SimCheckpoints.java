@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.muster.agent.NotOwnerException;
 import io.muster.agent.Ownership;
 import io.muster.agent.Partition;
+import io.muster.agent.core.port.OwnershipHandle;
 import io.muster.agent.core.port.ReleaseOutcome;
 import io.muster.controller.decide.MetadataQuota;
 import io.muster.controller.decide.checkpoint.SaveCheckpoints;
@@ -17,7 +18,6 @@ import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.resource.Resource;
 import io.muster.rpc.v1.CheckpointSave;
 import io.muster.testkit.invariant.Invariants;
-import io.muster.testkit.sim.world.SimProcess;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -72,6 +72,8 @@ public final class SimCheckpoints {
 
     private final Invariants invariants;
     private final SimFeatures features;
+    private final WorkBugs bugs;
+    private final JobRuns jobRuns;
     private final List<Save> saves = new ArrayList<>();
     private final Map<Partition, History> histories = new HashMap<>();
     private final Map<Ownership, Save> lastSaves = new HashMap<>();
@@ -83,10 +85,16 @@ public final class SimCheckpoints {
     private boolean isSteady;
     private boolean isSaving;
 
-    public SimCheckpoints(Invariants invariants, SimFeatures features) {
+    public SimCheckpoints(Invariants invariants, SimFeatures features, WorkBugs bugs) {
+        this.bugs = bugs;
+        this.jobRuns = new JobRuns(invariants);
         this.invariants = invariants;
         this.features = features;
         invariants.observe(this::committed);
+    }
+
+    public JobRuns jobRuns() {
+        return jobRuns;
     }
 
     boolean isEnabled() {
@@ -114,10 +122,15 @@ public final class SimCheckpoints {
         firstOfGeneration = saves.size();
         for (Resource resource : first.resources()) {
             first.checkpoints().partitionsOf(resource).filter(p -> isEnabled()).forEach(p -> {
-                History history = historyOf(new Partition(resource.name(), resource.id(), p));
-                history.committed = numberOf(
-                        first.checkpoints().at(resource.slotOf(p)).orElseThrow().value());
-                history.acknowledged.put(0L, history.committed);
+                Partition partition = new Partition(resource.name(), resource.id(), p);
+                if (!JobRuns.hasJob(partition)) {
+                    History history = historyOf(partition);
+                    history.committed = numberOf(first.checkpoints()
+                            .at(resource.slotOf(p))
+                            .orElseThrow()
+                            .value());
+                    history.acknowledged.put(0L, history.committed);
+                }
                 require(resource.isPaused(), () -> "the restore has not paused " + resource.name());
             });
         }
@@ -125,7 +138,7 @@ public final class SimCheckpoints {
 
     /** Without a result, as most applications save. One value in sixteen has the largest size, so that the rate limit applies. */
     void save(Ownership ownership) {
-        if (!isEnabled()) {
+        if (!isEnabled() || JobRuns.hasJob(ownership.partition())) {
             return;
         }
         Save save = new Save(saves.size(), ownership);
@@ -134,6 +147,9 @@ public final class SimCheckpoints {
         byte[] value = ByteBuffer.allocate(save.number % 16 == 0 ? Ownership.MAX_CHECKPOINT_BYTES : Integer.BYTES)
                 .putInt(save.number)
                 .array();
+        if (bugs.losesSaveAfterLapse() && ownership instanceof OwnershipHandle handle && handle.hasBeenLost()) {
+            return;
+        }
         isSaving = true;
         ownership.saveCheckpoint(value).whenComplete((done, error) -> ended(save, error));
         isSaving = false;
@@ -153,7 +169,7 @@ public final class SimCheckpoints {
                 // The simulated quota is either unlimited or exhausted.
                 boolean lacksSpace =
                         image.sizeBytes() >= quota.bytes() && row.getValue().size() > storedBytes;
-                if (lacksSpace) {
+                if (lacksSpace && !JobRuns.hasJob(new Partition("", row.getResourceId(), row.getPartition()))) {
                     Save save = saves.get(numberOf(row.getValue()));
                     rejectable.merge(save.owner, save.number, Math::max);
                 }
@@ -191,8 +207,12 @@ public final class SimCheckpoints {
         for (Record record : isEnabled() ? applied.batch().getRecordsList() : List.<Record>of()) {
             CheckpointsRecord rows = record.getCheckpoints();
             for (int i = 0; i < rows.getSlotsCount(); i++) {
-                committed(
-                        saves.get(numberOf(rows.getValues(i))), applied.before().partitionAt(rows.getSlots(i)));
+                PartitionState state = applied.before().partitionAt(rows.getSlots(i));
+                if (JobRuns.hasJob(SimData.name(state))) {
+                    jobRuns.committed(SimData.name(state), rows.getValues(i).toStringUtf8());
+                } else {
+                    committed(saves.get(numberOf(rows.getValues(i))), state);
+                }
             }
         }
     }
@@ -212,7 +232,7 @@ public final class SimCheckpoints {
 
     /** An ownership begins, just before its {@code lead}. A broker with a late image may begin one that is already superseded. */
     void granted(Ownership ownership) {
-        if (!isEnabled()) {
+        if (!isEnabled() || JobRuns.hasJob(ownership.partition())) {
             return;
         }
         History history = historyOf(ownership.partition());
@@ -235,8 +255,11 @@ public final class SimCheckpoints {
                 () -> ownership + " reads " + saves.get(read) + ", which was not committed for it");
     }
 
-    /** An ownership that ends under its lease, while the log still waits for it, has stored its last save. */
-    void released(Ownership ownership, ReleaseOutcome how, SimProcess process) {
+    /**
+     * An ownership that ends while the log still waits for it has stored its last save. After a lapse, that does not hold for a broker that stops,
+     * or for a hand-over that no longer waits (docs/checkpoints.md).
+     */
+    void released(Ownership ownership, ReleaseOutcome how, WorkHost host) {
         Save last = lastSaves.remove(ownership);
         int broker = ownership.nodeId();
         boolean isAwaited = invariants
@@ -245,15 +268,18 @@ public final class SimCheckpoints {
                         ownership.partition().resourceId(),
                         ownership.partition().number())
                 .filter(state -> state.leaderEpoch() == ownership.epoch())
-                .filter(state -> state.leader() == broker || state.releasing() == broker)
+                .filter(state -> how == ReleaseOutcome.LAPSED
+                        ? state.leader() == broker && !host.isLeaving()
+                        : state.leader() == broker || state.releasing() == broker)
                 .isPresent();
-        if (last != null && !last.isCommitted && how != ReleaseOutcome.LAPSED && isAwaited) {
+        if (last != null && !last.isCommitted && isAwaited) {
             // Stages complete on another thread.
-            process.after(
-                    1,
-                    () -> require(
-                            last.outcome == Outcome.REJECTED,
-                            () -> "the hand-over has lost " + last + ": " + last.outcome));
+            host.process()
+                    .after(
+                            1,
+                            () -> require(
+                                    last.outcome == Outcome.REJECTED,
+                                    () -> "the hand-over has lost " + last + ": " + last.outcome));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.muster.testkit.sim.work;
 
 import io.muster.agent.Partition;
+import io.muster.agent.core.port.JobPort;
 import io.muster.agent.core.port.JobUpdate;
 import io.muster.agent.core.port.OwnershipHandle;
 import io.muster.metadata.image.JobRecord;
@@ -13,7 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The runs of periodic jobs on all brokers of a cluster. These jobs save nothing, and are due again at once. Not thread-safe. */
+/** The outcomes of jobs that a fault lets fail, on all brokers of a cluster. They save nothing; see also {@link CountingJobs}. Not thread-safe. */
 public final class SimJobs {
     /** @param sinceNs when its outcome or its {@code failing} last changed */
     private record Job(OwnershipHandle ownership, JobRecord record, long sinceNs) {}
@@ -37,8 +38,8 @@ public final class SimJobs {
         if (failure != null) {
             failed.add(ownership.partition().toString());
         }
-        ownership.jobEnded(failure);
-        ownership.jobChanged(new JobUpdate(this, after.state(), true, null, () -> {}));
+        JobPort.of(ownership)
+                .report(new JobUpdate(this, after.state(), true, after.state().getFailures(), null, () -> {}));
     }
 
     /** The job of the valid ownership with this epoch; null if there is none, or it has changed since. */

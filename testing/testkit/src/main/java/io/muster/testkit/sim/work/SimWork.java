@@ -68,7 +68,13 @@ public record SimWork(
                     random);
             data.logs().started(machine.incarnation(), logs);
             return new MadeUpWork(
-                    host, this, copies, logs, bugs.declared(data.declare(machine, host.brokerId())), random);
+                    host,
+                    this,
+                    copies,
+                    logs,
+                    bugs.declared(data.declare(machine, host.brokerId())),
+                    new VirtualScheduler(process, clock, onBroken),
+                    random);
         }
         AtomicReference<LocalData> found = new AtomicReference<>(LocalData.UNKNOWN);
         SimHost simulated = new SimHost(

@@ -21,6 +21,16 @@ public interface WorkBugs {
         return false;
     }
 
+    /** The ownership that a periodic job gets. */
+    default Ownership givenToJob(Ownership ownership) {
+        return ownership;
+    }
+
+    /** A save after the end of the lease is discarded. */
+    default boolean losesSaveAfterLapse() {
+        return false;
+    }
+
     /** Whether the storage refuses lower tokens than it has seen. */
     default boolean storageChecksTokens() {
         return true;

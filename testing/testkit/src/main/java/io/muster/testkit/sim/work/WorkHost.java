@@ -20,6 +20,9 @@ public interface WorkHost {
     /** The broker's own image, which may lag behind the log. */
     MetadataImage image();
 
+    /** True once the broker has been told to stop. */
+    boolean isLeaving();
+
     long leaseNs();
 
     /** How long the cluster waits for an owner in an orderly hand-over, as of now. */

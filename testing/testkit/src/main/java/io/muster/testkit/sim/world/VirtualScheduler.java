@@ -22,13 +22,25 @@ public final class VirtualScheduler extends AbstractExecutorService implements S
     private final SimProcess process;
     private final NodeClock clock;
     private final Consumer<AssertionError> onBroken;
+    private final Consumer<Runnable> runner;
     private boolean closed;
 
     /** @param onBroken called if a check fails in a task */
     public VirtualScheduler(SimProcess process, NodeClock clock, Consumer<AssertionError> onBroken) {
+        this(process, clock, onBroken, Runnable::run);
+    }
+
+    private VirtualScheduler(
+            SimProcess process, NodeClock clock, Consumer<AssertionError> onBroken, Consumer<Runnable> runner) {
+        this.runner = runner;
         this.process = process;
         this.clock = clock;
         this.onBroken = onBroken;
+    }
+
+    /** Another scheduler of the process, which passes each {@link Runnable} to {@code other} when it is due. */
+    public VirtualScheduler through(Consumer<Runnable> other) {
+        return new VirtualScheduler(process, clock, onBroken, other);
     }
 
     private final class Task<V> extends FutureTask<V> implements RunnableScheduledFuture<V> {
@@ -86,9 +98,9 @@ public final class VirtualScheduler extends AbstractExecutorService implements S
         }
     }
 
-    private static Callable<@Nullable Void> callable(Runnable task) {
+    private Callable<@Nullable Void> callable(Runnable task) {
         return () -> {
-            task.run();
+            runner.accept(task);
             return null;
         };
     }
