@@ -138,7 +138,7 @@ class ApplicationExitMatrixTest {
                 cluster.create(GUILTY, 2, 2);
                 if (place == Place.RELEASE || place == Place.DROP) {
                     await().atMost(SOON).until(() -> leads(2, GUILTY));
-                    cluster.delete(GUILTY);
+                    cluster.beginDeletion(GUILTY);
                 }
             }
             if (!jvmWaitsForEver) {

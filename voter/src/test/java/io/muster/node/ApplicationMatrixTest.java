@@ -108,7 +108,7 @@ class ApplicationMatrixTest {
         }
         if (place == Place.RELEASE || place == Place.DROP) {
             awaitLed(guilty);
-            cluster.delete(guilty);
+            cluster.beginDeletion(guilty);
         }
         assertThat(culprit.began.await(60, TimeUnit.SECONDS)).isTrue();
 
@@ -157,7 +157,7 @@ class ApplicationMatrixTest {
         }
         if (place == Place.RELEASE) {
             awaitLed(guilty);
-            cluster.delete(guilty);
+            cluster.beginDeletion(guilty);
         }
         assertThat(culprit.began.await(60, TimeUnit.SECONDS)).isTrue();
         node.close();

@@ -164,6 +164,11 @@ public final class LocalCluster implements AutoCloseable {
         Answers.await(admin().deleteResource(name));
     }
 
+    /** Returns at once, for a deletion that waits for a {@code release}. */
+    void beginDeletion(String name) {
+        admin().deleteResource(name);
+    }
+
     /** True if a node's gRPC port refuses connections: the proof to others that it owns nothing. */
     boolean portIsClosed(int id) {
         try (Socket socket = new Socket()) {

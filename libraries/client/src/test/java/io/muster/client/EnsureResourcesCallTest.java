@@ -71,7 +71,7 @@ class EnsureResourcesCallTest {
                 .build()
                 .start();
         try (MusterAdmin admin = MusterAdmin.connect("127.0.0.1:" + node.getPort())) {
-            return InternalAdmin.ensureNow(admin, specs);
+            return InternalAdmin.ensureNow(admin, specs, _ -> {});
         } finally {
             node.shutdownNow();
         }
