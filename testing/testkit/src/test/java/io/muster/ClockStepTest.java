@@ -3,6 +3,7 @@ package io.muster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.Workloads.Run;
+import io.muster.agent.core.port.JobPort;
 import io.muster.agent.work.ScheduleKind;
 import io.muster.testkit.FakeOwnership;
 import java.time.Duration;
@@ -40,13 +41,19 @@ class ClockStepTest {
     @ValueSource(ints = {-100_000, -120, 120, 100_000})
     void duringARunAndBetweenTwo(int seconds) {
         for (Timetable timetable : new Timetable[] {new CalendarTimetable(new Hourly()), new PauseTimetable(HOUR)}) {
-            LedJob job = new LedJob(FakeOwnership.of("report", 0, 7), timetable, null, clock, asked -> {});
-            job.open();
+            LedJob job = new LedJob(
+                    FakeOwnership.of("report", 0, 7),
+                    JobPort.DETACHED,
+                    timetable,
+                    null,
+                    new JobEnvironment(clock, System::nanoTime, Runnable::run),
+                    asked -> {});
+            job.open(null);
             assertThat(job.untilDue()).isZero();
             LedJob.Started run = job.begin();
 
             error.updateAndGet(now -> now.plusSeconds(seconds));
-            job.ended(job.after(run, null));
+            job.ended(run, null);
             assertThat(job.untilDue()).isCloseTo(HOUR, Duration.ofSeconds(30));
 
             error.updateAndGet(now -> now.plusSeconds(seconds));
