@@ -34,13 +34,24 @@ final class BrokerRemoval {
     boolean check() {
         boolean isInImage = voter.image()
                 .removedBroker(identity.nodeId())
-                .filter(removed -> removed.directories().contains(identity.directoryId()))
+                .filter(removed ->
+                        removed.directories().contains(identity.directoryId()) && appliesToThisProcess(removed))
                 .isPresent();
         if (isInImage && isRemoved.compareAndSet(false, true)) {
             LOG.warn("{}", notice());
             Threads.startOrRun("muster-broker-removal", true, () -> agent.close(true, stopTimeout));
         }
         return isRemoved.get();
+    }
+
+    /** After {@code free-id}, a later start may join. A voter that lags may not have applied that yet. */
+    private boolean appliesToThisProcess(RemovedBroker removed) {
+        long epoch = agent.status().brokerEpoch();
+        return epoch >= 0
+                ? epoch <= removed.epoch()
+                : !removed.idIsFree()
+                        && voter.leaderProblem().isEmpty()
+                        && voter.lagProblem(0).isEmpty();
     }
 
     /** What has happened, and what the operator should do. */

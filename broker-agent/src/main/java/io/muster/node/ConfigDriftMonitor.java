@@ -1,19 +1,23 @@
 package io.muster.node;
 
 import io.muster.client.locate.NodeQuestions;
+import io.muster.client.locate.VoterView;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.net.HostPort;
 import io.muster.node.config.NodeConfig;
 import io.muster.rpc.v1.DescribeNodeReply;
-import io.muster.task.Periodic;
+import io.muster.task.Alarm;
+import io.muster.task.SharedThreads;
 import io.muster.text.OneLine;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Regularly compares settings that are stored in several places, and logs those that differ. Thread-safe. */
@@ -34,8 +38,11 @@ final class ConfigDriftMonitor implements AutoCloseable {
     private final NodeQuestions questions;
     private final Supplier<MetadataImage> image;
     private final Supplier<List<String>> logVoters;
-    private final Periodic asking =
-            new Periodic("the comparison of settings with other nodes", this::round, this::pauseMs);
+    private final VoterView voters;
+    private final Consumer<String> onOutdated;
+    private final Alarm asking =
+            SharedThreads.blockingAlarm("the comparison of settings with other nodes", this::round);
+    private volatile boolean isStarted;
     private int rounds;
     private boolean isSettled;
     private volatile List<String> own = List.of();
@@ -47,13 +54,18 @@ final class ConfigDriftMonitor implements AutoCloseable {
      * @param questions asks nodes who they are
      * @param image the newest image
      * @param logVoters the voters in the Raft log, "id@host:port"; empty if not known
+     * @param onOutdated gets why the config would not find the cluster from a blank disk, or an empty string
      */
     ConfigDriftMonitor(
             NodeConfig config,
             NodeQuestions questions,
             FactComparison comparison,
+            VoterView voters,
             Supplier<MetadataImage> image,
-            Supplier<List<String>> logVoters) {
+            Supplier<List<String>> logVoters,
+            Consumer<String> onOutdated) {
+        this.voters = voters;
+        this.onOutdated = onOutdated;
         this.config = config;
         this.questions = questions;
         this.comparison = comparison;
@@ -63,13 +75,25 @@ final class ConfigDriftMonitor implements AutoCloseable {
 
     /** Starts comparing. This node's own listener should be open. */
     void start() {
-        asking.start(0);
+        isStarted = true;
+        asking.within(0);
     }
 
-    private void round() {
+    /** The config may have become outdated. Returns at once. */
+    void votersChanged() {
+        if (isStarted && Collections.disjoint(voters.named(), voters.configured())) {
+            asking.within(SOON_MS);
+        }
+    }
+
+    private synchronized void round() {
         rounds++;
         isSettled = false; // in case of an exception
-        isSettled = compare() && own.isEmpty();
+        try {
+            isSettled = compare() && own.isEmpty();
+        } finally {
+            asking.within(pauseMs());
+        }
     }
 
     private long pauseMs() {
@@ -114,7 +138,12 @@ final class ConfigDriftMonitor implements AutoCloseable {
         ofOthers = List.copyOf(told);
         MetadataImage newest = image.get();
         conflictingLogs = comparison.conflictingLogs(newest, logVoters.get(), answers);
-        tell(comparison.differences(newest, logVoters.get(), answers));
+        List<String> differences = new ArrayList<>(comparison.differences(newest, logVoters.get(), answers));
+        Optional<String> outdated = comparison.outdatedList(voters.named(), logVoters.get(), answers);
+        onOutdated.accept(outdated.orElse(""));
+        outdated.ifPresent(
+                problem -> differences.add("The config of node " + config.nodeId() + " is outdated: " + problem + "."));
+        tell(differences);
         tellOverruled(Set.copyOf(comparison.overruled(newest)));
         return answers.keySet().containsAll(config.bootstrapServers());
     }

@@ -26,6 +26,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -120,6 +121,32 @@ record FactComparison(NodeConfig config, StorageIdentity identity, String incarn
         return found.stream().map(OneLine::of).toList();
     }
 
+    /**
+     * Why the config would not lead this node to its cluster from a blank disk, and the line to use.
+     *
+     * @param voters the listeners of the current voters; empty if they are not known
+     */
+    Optional<String> outdatedList(
+            List<String> voters, List<String> logVoters, Map<HostPort, DescribeNodeReply> answers) {
+        // A configured address may be an alias or a load balancer, so its answer counts too.
+        boolean namesVoter = config.otherServers().stream()
+                .anyMatch(server -> voters.contains(server.toString())
+                        || (answers.containsKey(server) && answers.get(server).getControllerId() >= 0));
+        boolean listsVoter =
+                config.voters().stream().anyMatch(voter -> voter.id() != config.nodeId() && isNamed(voter, logVoters));
+        boolean hasOthers = config.isController() ? logVoters.size() > 1 : !voters.isEmpty();
+        if (namesVoter || listsVoter || !hasOthers || Voter.foundsAlone(config.settings())) {
+            return Optional.empty();
+        }
+        return Optional.of("it names no current voter, so it would not find the cluster from a blank disk. Set "
+                + (!logVoters.isEmpty()
+                                && config.voters().stream()
+                                        .anyMatch(voter ->
+                                                config.derivedListenerOf(voter).isPresent())
+                        ? "controller.quorum.voters=" + String.join(",", logVoters)
+                        : "controller.quorum.bootstrap.servers=" + String.join(",", voters)));
+    }
+
     /** The log ids of this node's voter and of the running voters that answered, by listener, if they differ; otherwise empty. */
     Map<String, Long> conflictingLogs(
             MetadataImage image, List<String> logVoters, Map<HostPort, DescribeNodeReply> answers) {
@@ -205,7 +232,11 @@ record FactComparison(NodeConfig config, StorageIdentity identity, String incarn
             return;
         }
         List<String> own = config.isController() ? voters(config.voters()) : List.of();
-        if (!own.isEmpty() && node.getQuorumVotersCount() > 0 && !own.equals(node.getQuorumVotersList())) {
+        // Only founding needs equal lists.
+        if (image.nextOffset() == 0
+                && !own.isEmpty()
+                && node.getQuorumVotersCount() > 0
+                && !own.equals(node.getQuorumVotersList())) {
             found.add("controller.quorum.voters is " + String.join(",", own) + " here and "
                     + String.join(",", node.getQuorumVotersList()) + " at node " + node.getNodeId()
                     + "; set it to the same value on every voter.");

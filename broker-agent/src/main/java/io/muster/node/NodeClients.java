@@ -12,11 +12,11 @@ import io.muster.agent.work.LeadMarks;
 import io.muster.client.feed.Feed;
 import io.muster.client.feed.FeedClient;
 import io.muster.client.feed.FeedListener;
+import io.muster.client.locate.VoterView;
 import io.muster.client.transport.DirectChannel;
 import io.muster.client.transport.EventLoops;
 import io.muster.client.transport.SeverableChannels;
 import io.muster.metadata.storage.StorageDirectory;
-import io.muster.net.HostPort;
 import io.muster.node.config.NodeConfig;
 import io.muster.node.metrics.NodeMeters;
 import io.muster.node.voter.VoterRole;
@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 record NodeClients(
         NodeConfig config,
         StorageDirectory storage,
+        VoterView voters,
+        StoredVoters storedVoters,
         SeverableChannels channels,
         EventLoops loops,
         NodeResources resources) {
@@ -37,12 +39,14 @@ record NodeClients(
             @Override
             public void quorumRecovered(long generation) {
                 storage.noteGeneration(generation);
+                storedVoters.changed();
             }
         };
         Agent made = new Agent(
                 NodeSettings.agent(
                         config,
                         storage,
+                        voters,
                         incarnation,
                         marks.found(),
                         host.data().apply(storage),
@@ -72,11 +76,7 @@ record NodeClients(
                         .setWatcher("node " + config.nodeId() + " for its routes")
                         .build(),
                 config.nodeId(),
-                FeedClient.othersThan(
-                        config.advertisedListener().toString(),
-                        config.controllerServers().stream()
-                                .map(HostPort::toString)
-                                .toList()),
+                () -> FeedClient.othersThan(config.advertisedListener().toString(), voters.endpoints()),
                 channels,
                 listener);
     }

@@ -82,7 +82,11 @@ final class NodeHealth {
             checks.add(HealthCheck.warning("votes", () -> voter.halt().map(VoterHalt::getReason)));
         }
         if (agent != null) {
-            checks.add(new HealthCheck("broker_caught_up", () -> broker().flatMap(NodeHealth::feedProblem)));
+            checks.add(new HealthCheck(
+                    "broker_caught_up",
+                    () -> broker().flatMap(NodeHealth::feedProblem)
+                            .filter(lag -> feedNotice().isEmpty())));
+            checks.add(HealthCheck.warning("metadata", this::feedNotice));
             checks.add(new HealthCheck("broker_unfenced", () -> broker().flatMap(NodeHealth::ownershipProblem)));
             checks.add(new HealthCheck(
                     "serving", () -> broker().map(AgentStatus::serviceProblem).filter(why -> !why.isEmpty())));
@@ -189,6 +193,11 @@ final class NodeHealth {
                 ? Optional.empty()
                 : Optional.of(status.callbacksDelayed() + " calls into the application wait for a thread, because "
                         + status.callbacksRunning() + " others have not returned");
+    }
+
+    /** All brokers may be cut off at once, so this must not take one out of its load balancer. */
+    private Optional<String> feedNotice() {
+        return Optional.ofNullable(agent).map(Agent::feedProblem).filter(problem -> !problem.isEmpty());
     }
 
     private Optional<String> removalNotice() {

@@ -3,6 +3,7 @@ package io.muster.node;
 import io.muster.client.feed.Feed;
 import io.muster.client.feed.FeedListener;
 import io.muster.client.follow.RouteBoard;
+import io.muster.members.Membership;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.routes.RouteSource;
 import io.muster.routes.Routes;
@@ -12,6 +13,7 @@ import io.muster.task.Periodic;
 import io.muster.task.Waits;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +27,7 @@ final class NodeRoutes implements RouteSource, AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
     private static final long CHECK_MS = 1_000;
+    private static final int STALE_AFTER_CHECKS = 3;
 
     private final Supplier<@Nullable MetadataImage> voter;
     private final Supplier<MetadataImage> node;
@@ -42,6 +45,9 @@ final class NodeRoutes implements RouteSource, AutoCloseable {
 
     /** The offset of this node at the last check. */
     private long seenOffset;
+
+    /** The checks in a row that have found the routes behind this node. */
+    private volatile int checksBehind;
 
     /**
      * @param voter the image of this node's voter; null if it has none
@@ -122,9 +128,16 @@ final class NodeRoutes implements RouteSource, AutoCloseable {
         return board.watch(listener);
     }
 
+    /** @param isInTouch true while this node follows the controller */
+    Membership membership(BooleanSupplier isInTouch) {
+        start();
+        return board.membership(this::routes, () -> checksBehind >= STALE_AFTER_CHECKS || !isInTouch.getAsBoolean());
+    }
+
     /** Changes to another voter if these routes have not reached what this node knew at the last check. Called regularly. */
     synchronized void check() {
         long offset = board.routes().offset();
+        checksBehind = offset < seenOffset ? checksBehind + 1 : 0;
         if (feed != null && offset < seenOffset) {
             feed.reopen("the routes are at offset " + offset + ", and this node was at " + seenOffset);
         }

@@ -5,11 +5,13 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.muster.client.InternalAdmin;
 import io.muster.client.MusterAdmin;
+import io.muster.client.locate.VoterView;
 import io.muster.client.transport.Channels;
 import io.muster.config.SecurityKeys;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.metadata.storage.NodeId;
+import io.muster.net.HostPort;
 import io.muster.node.config.NodeConfig;
 import io.muster.node.rpc.AccessControl;
 import io.muster.node.rpc.Negotiators;
@@ -29,12 +31,26 @@ final class NodeSecurity implements AutoCloseable {
     private static final double MS_PER_S = 1_000;
 
     private final NodeConfig config;
+    private final String clusterId;
+    private final VoterView voters;
     private final TransportSecurity transport;
     private final Optional<AccessControl> access;
 
     /** @throws MusterException INVALID_ARGUMENT if the certificate cannot be used, or is that of somebody else */
+    /** Before the node has its identity, or without a node. */
     NodeSecurity(NodeConfig config, MeterRegistry registry) {
+        this(config, "", configuredVoters(config), registry);
+    }
+
+    static VoterView configuredVoters(NodeConfig config) {
+        return new VoterView(
+                config.controllerServers().stream().map(HostPort::toString).toList());
+    }
+
+    NodeSecurity(NodeConfig config, String clusterId, VoterView voters, MeterRegistry registry) {
         this.config = config;
+        this.clusterId = clusterId;
+        this.voters = voters;
         this.transport = TransportSecurity.of(
                 config.settings(),
                 hosts(config),
@@ -116,7 +132,7 @@ final class NodeSecurity implements AutoCloseable {
 
     /** A client for this node's own cluster. The caller closes it before this. */
     MusterAdmin admin(Duration timeout) {
-        return InternalAdmin.connect(config.controllerAddresses(), timeout, channels());
+        return InternalAdmin.connect(clusterId, voters, timeout, channels());
     }
 
     @Override

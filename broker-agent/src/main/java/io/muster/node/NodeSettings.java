@@ -7,6 +7,7 @@ import io.muster.agent.core.base.LocalData;
 import io.muster.agent.core.base.UnfinishedLead;
 import io.muster.agent.work.Restricted;
 import io.muster.client.feed.FeedClient;
+import io.muster.client.locate.VoterView;
 import io.muster.metadata.storage.StorageDirectory;
 import io.muster.metadata.storage.StorageIdentity;
 import io.muster.net.HostPort;
@@ -21,6 +22,7 @@ final class NodeSettings {
     static AgentSettings agent(
             NodeConfig config,
             StorageDirectory storage,
+            VoterView voters,
             String incarnation,
             List<UnfinishedLead> diedLeading,
             LocalData data,
@@ -28,20 +30,20 @@ final class NodeSettings {
             Workload workload) {
         StorageIdentity identity = storage.identity();
         HostPort advertised = config.advertisedListener();
-        List<String> servers =
-                config.controllerServers().stream().map(HostPort::toString).toList();
+
         return AgentSettings.builder(identity.clusterId(), identity.nodeId(), incarnation, identity.directoryId())
                 .startNumber(storage.startNumber())
                 .generation(storage.newestGeneration())
                 .advertised(advertised.host(), advertised.port())
-                .bootstrapServers(servers)
+                .voters(voters)
                 .replicaLimit(HeapRoom.replicas(Runtime.getRuntime().maxMemory(), config.isController()))
                 .configured(config.settings())
                 .diedLeading(diedLeading)
                 .data(data)
                 .declared(declared)
                 .workload(Restricted.of(workload))
-                .logMemory(new StoredLogMemory(storage, FeedClient.othersThan(advertised.toString(), servers), data))
+                .logMemory(new StoredLogMemory(
+                        storage, FeedClient.othersThan(advertised.toString(), voters.configured()), data))
                 .version(NodeVersion.CURRENT)
                 .build();
     }

@@ -39,7 +39,7 @@ class VotersIT {
     private Map<String, String> operator = Map.of();
 
     /** Changes lines of a config file; an empty value removes the line. */
-    private static void configure(NodeProcess node, Map<String, String> changes) throws IOException {
+    static void configure(NodeProcess node, Map<String, String> changes) throws IOException {
         Map<String, String> lines = new LinkedHashMap<>();
         for (String line : Files.readAllLines(node.config())) {
             lines.put(line.substring(0, line.indexOf('=')), line.substring(line.indexOf('=') + 1));

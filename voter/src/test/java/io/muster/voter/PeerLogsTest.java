@@ -31,6 +31,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class PeerLogsTest {
@@ -72,7 +73,11 @@ class PeerLogsTest {
                 "ours",
                 1,
                 new PeerDirectory.Seeds(
-                        new HostPort("127.0.0.1", 1), servers, Set.of(1, 2, 3), voter -> Optional.empty()),
+                        new HostPort("127.0.0.1", 1),
+                        servers,
+                        Set.of(1, 2, 3),
+                        voter -> Optional.empty(),
+                        Stream::empty),
                 Set::of,
                 () -> MetadataImage.EMPTY);
         return new PeerLogs(new NodeQuestions(channels), peers, open, connect, new PlainAsker());

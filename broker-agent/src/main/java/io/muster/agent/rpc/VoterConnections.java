@@ -72,7 +72,7 @@ public final class VoterConnections implements AutoCloseable {
             @Nullable OwnVoter ownVoter,
             ReconnectThrottle throttle,
             WatchControllerRequest broker,
-            List<String> bootstrap,
+            KnownVoters voters,
             ObjLongConsumer<String> onController,
             Consumer<LeasePromise> onAnswer) {
         this.channels = channels;
@@ -80,7 +80,7 @@ public final class VoterConnections implements AutoCloseable {
         this.ownVoter = ownVoter;
         this.throttle = throttle;
         this.broker = broker;
-        this.voters = new KnownVoters(bootstrap);
+        this.voters = voters;
         this.onController = onController;
         this.onAnswer = onAnswer;
         this.endRenewal = channels.onChange(this::renewCertificates);

@@ -13,6 +13,7 @@ import io.muster.agent.core.port.AgentState;
 import io.muster.agent.core.port.ElectionEntries;
 import io.muster.agent.core.port.ElectionEntry;
 import io.muster.agent.core.session.Registrations;
+import io.muster.agent.rpc.KnownVoters;
 import io.muster.agent.rpc.OwnVoter;
 import io.muster.agent.rpc.ReconnectThrottle;
 import io.muster.agent.rpc.SessionClient;
@@ -152,7 +153,7 @@ public final class Agent implements AutoCloseable {
                 ownVoter,
                 ReconnectThrottle.SHARED,
                 watching,
-                settings.bootstrapServers(),
+                new KnownVoters(settings.voters(), this::generation),
                 this::announced,
                 this::promised);
         this.session = new SessionClient(channels, inbox);
@@ -190,6 +191,20 @@ public final class Agent implements AutoCloseable {
                 0,
                 0);
         this.thread = Threads.daemon("muster-agent-" + settings.nodeId(), this::run);
+    }
+
+    private long generation() {
+        return core.generation();
+    }
+
+    /** Why this broker gets no metadata although it has a lease; empty if it does. */
+    public String feedProblem() {
+        return core.feedProblem();
+    }
+
+    /** Tells the cluster why this node's config would not find it from a blank disk; empty if it would. */
+    public void configChecked(String problem) {
+        core.configChecked(problem);
     }
 
     private void announced(String endpoint, long epoch) {
@@ -235,7 +250,8 @@ public final class Agent implements AutoCloseable {
                         .setWatcher("broker " + settings.nodeId())
                         .build(),
                 settings.nodeId(),
-                FeedClient.othersThan(settings.endpoint(), settings.bootstrapServers()),
+                () -> FeedClient.othersThan(
+                        settings.endpoint(), settings.voters().endpoints()),
                 channels,
                 listening);
         // Otherwise the feed keeps the log of the first server that responds, which may be foreign.

@@ -1,6 +1,7 @@
 package io.muster.node.voter;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.muster.client.locate.VoterView;
 import io.muster.client.transport.Channels;
 import io.muster.metadata.storage.StorageDirectory;
 import io.muster.node.config.NodeConfig;
@@ -15,6 +16,7 @@ import java.util.function.Supplier;
  *
  * @param config the node's config
  * @param storage the node's directory
+ * @param voters where the node finds the voters
  * @param channels connects to other nodes
  * @param security how the voter secures its connections to other voters
  * @param registry for its meters
@@ -25,6 +27,7 @@ import java.util.function.Supplier;
 public record VoterPlace(
         NodeConfig config,
         StorageDirectory storage,
+        VoterView voters,
         Channels channels,
         TransportSecurity security,
         MeterRegistry registry,

@@ -68,7 +68,7 @@ export function brokerState(broker) {
   const change = cluster.brokerChanges[broker.id];
   const sinceMs = broker.stateSinceMs;
   if (broker.observed?.departed) return {tone: 'warn', word: 'departed', why: 'It has stopped gracefully and will be forgotten.', sinceMs};
-  if (broker.state !== 'UNFENCED') return {tone: 'bad', word: words(broker.state), by: change?.cause.actor, why: broker.reason, sinceMs};
+  if (broker.state !== 'UNFENCED') return {tone: 'bad', word: broker.stopped ? 'stopped' : words(broker.state), by: change?.cause.actor, why: broker.reason, sinceMs};
   if (broker.observed?.silent ?? looksDead(broker)) {
     const silentMs = +broker.lastContactMs < 0 ? cluster.controllerSinceMs : cluster.nowMs - broker.lastContactMs;
     return {tone: 'bad', word: 'silent', why: 'It sends no heartbeats.', sinceMs: silentMs};

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.agent.Ownership;
 import io.muster.rpc.v1.RefusalCode;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** The lease survives a change of controller, and an agent's thread that is busy. */
@@ -87,6 +88,7 @@ class AgentKeepsLeaseTest {
 
     @Test
     void anAnnouncedControllerIsRetriedWhenAllBootstrapServersAreGone() {
+        rig.settings.voters().name(List.of("new:1"));
         rig.core.controllerAnnounced("new:1", 2, rig.nowNs);
         rig.tick();
         rig.connects.clear();

@@ -113,7 +113,8 @@ class AgentLeavingTest {
     void whoIsRefusedAtItsFirstJoinIsOverAtOnce() {
         rig.core.start(rig.nowNs);
         rig.settings
-                .bootstrapServers()
+                .voters()
+                .configured()
                 .forEach(server -> rig.refuseNext(RefusalCode.WRONG_CLUSTER, "another cluster", ""));
         assertThat(rig.core.state()).isEqualTo(AgentState.FAILED);
         assertThat(isOver()).isTrue();

@@ -3,6 +3,7 @@ package io.muster.agent.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.stub.StreamObserver;
+import io.muster.client.locate.VoterView;
 import io.muster.client.transport.Channels;
 import io.muster.client.transport.EventLoops;
 import io.muster.client.transport.SeverableChannels;
@@ -56,7 +57,7 @@ class LeaseIsolationTest {
                         null,
                         new ReconnectThrottle(),
                         WatchControllerRequest.getDefaultInstance(),
-                        List.of("127.0.0.1:" + voter.port()),
+                        new KnownVoters(new VoterView(List.of("127.0.0.1:" + voter.port())), () -> 1),
                         (endpoint, epoch) -> {},
                         answer::complete)) {
             loops.group().forEach(loop -> loop.execute(unblocked::join));

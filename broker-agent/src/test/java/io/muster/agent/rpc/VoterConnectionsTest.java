@@ -8,6 +8,7 @@ import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.muster.client.locate.VoterView;
 import io.muster.client.transport.Channels;
 import io.muster.client.transport.DirectChannel;
 import io.muster.rpc.v1.ControllerNotice;
@@ -72,7 +73,7 @@ class VoterConnectionsTest {
                 ownVoter,
                 throttle,
                 WatchControllerRequest.newBuilder().setClusterId("ours").build(),
-                List.of(bootstrap),
+                new KnownVoters(new VoterView(List.of(bootstrap)), () -> 1),
                 (endpoint, epoch) -> announced.add(endpoint + " " + epoch),
                 answers::add);
         made.onNews(() -> hasNews = true);

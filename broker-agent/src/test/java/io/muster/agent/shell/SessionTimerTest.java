@@ -3,8 +3,10 @@ package io.muster.agent.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.inprocess.InProcessChannelBuilder;
+import io.muster.agent.rpc.KnownVoters;
 import io.muster.agent.rpc.ReconnectThrottle;
 import io.muster.agent.rpc.VoterConnections;
+import io.muster.client.locate.VoterView;
 import io.muster.client.transport.Channels;
 import io.muster.rpc.v1.WatchControllerRequest;
 import java.util.List;
@@ -33,7 +35,7 @@ class SessionTimerTest {
                 null,
                 new ReconnectThrottle(),
                 WatchControllerRequest.getDefaultInstance(),
-                List.of("a:1", "b:1", "c:1"),
+                new KnownVoters(new VoterView(List.of("a:1", "b:1", "c:1")), () -> 1),
                 (endpoint, epoch) -> {},
                 promise -> {});
 

@@ -33,7 +33,7 @@ class FeedClientTest {
                         .setWatcher("test")
                         .build(),
                 0,
-                List.of("a:1", "b:1"),
+                () -> List.of("a:1", "b:1"),
                 voters,
                 new FeedListener() {
                     @Override

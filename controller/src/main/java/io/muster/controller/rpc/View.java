@@ -55,6 +55,7 @@ public final class View {
                 .setOrderedTraits(broker.orderedTraits())
                 .setId(broker.id())
                 .setState(broker.state())
+                .setStopped(broker.hasStoppedGracefully())
                 .setReason(broker.reason())
                 .setDuty(broker.duty())
                 .setStateSinceMs(broker.stateSinceMs())

@@ -38,6 +38,7 @@ import io.muster.controller.submit.Submitter;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.metadata.image.Applied;
+import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
@@ -169,7 +170,16 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
                 promises.dataStamps()::of,
                 new SessionRelays(this));
         this.watchers = new ControllerWatchers(
-                () -> voters.get().setControllerEpoch(epoch).build(), liveness.fins());
+                () -> voters.get()
+                        .setControllerEpoch(epoch)
+                        .setGeneration(generation())
+                        .build(),
+                liveness.fins());
+    }
+
+    private long generation() {
+        long offset = image().nextOffset();
+        return offset == 0 ? 0 : Generation.of(offset);
     }
 
     private void askVoters(Consumer<PromiseReport> onReport) {
@@ -254,6 +264,12 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
     @Override
     public boolean isVoter(int node) {
         return log.replication().voters().stream().anyMatch(voter -> voter.nodeId() == node);
+    }
+
+    @Override
+    public boolean isVoterDirectory(int node, String directoryId) {
+        return log.replication().voters().stream()
+                .anyMatch(voter -> voter.nodeId() == node && voter.directoryId().equals(directoryId));
     }
 
     public Leadership leadership() {

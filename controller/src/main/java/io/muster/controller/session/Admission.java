@@ -80,7 +80,10 @@ final class Admission {
                 image.nextOffset(),
                 image.broker(broker).map(context.dataStamps()::applyAsLong).orElse(0L),
                 register.getDiedLeadingList(),
-                context.settings().parking());
+                context.settings().parking(),
+                !register.getWasRegistered()
+                        && context.controller()
+                                .isVoterDirectory(broker, register.getBroker().getDirectoryId()));
         try {
             OptionalLong known = command.knownEpoch(image);
             if (known.isPresent()) {
@@ -97,7 +100,11 @@ final class Admission {
     SessionRefusal refusal(MusterException failure) {
         RefusalCode code = code(failure.code());
         String message = String.valueOf(failure.getMessage());
-        RemovedBroker removed = context.image().removedBroker(broker).orElse(null);
+        RemovedBroker removed = context.image()
+                .removedBroker(broker)
+                .filter(found -> !found.wasReadmitted(
+                        context.image().broker(broker), register.getBroker().getDirectoryId()))
+                .orElse(null);
         if (code != RefusalCode.DUPLICATE_NODE || removed == null) {
             return new SessionRefusal(code, message);
         }

@@ -23,6 +23,9 @@ public interface ControllerStatus {
     /** True if the node is a voter of the quorum. */
     boolean isVoter(int node);
 
+    /** True if the node is a voter of the quorum with this storage directory. */
+    boolean isVoterDirectory(int node, String directoryId);
+
     /** Where the controller can be reached ("host:port"), as far as it is known; empty when it is not. */
     String controllerEndpoint();
 }

@@ -1,6 +1,7 @@
 package io.muster.controller.decide;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.muster.controller.decide.balance.Balance;
 import io.muster.controller.decide.cluster.Bootstrap;
@@ -158,8 +159,13 @@ class LargestDecisionsTest {
                 },
                 // and what is asked of it
                 d -> d.run(new ReportReady(one, d.epoch(one), List.of(), all(d))),
-                d -> d.run(new DeleteResource(
-                        DeleteResourceRequest.newBuilder().setName("r0").build())));
+                d -> {
+                    DeleteResource deletion = new DeleteResource(
+                            DeleteResourceRequest.newBuilder().setName("r0").build());
+                    assertThatThrownBy(() -> d.run(deletion)).hasMessageContaining("is still being deleted");
+                    releaseAll(d, one);
+                    d.run(deletion);
+                });
         for (Consumer<Decider> kind : kinds) {
             Decider decider = Decider.from(allOnOne, laterMs, LARGE_PIECES);
             kind.accept(decider);

@@ -22,6 +22,7 @@ public final class PublicApi {
             "io.muster.client",
             "io.muster.error",
             "io.muster.exit",
+            "io.muster.members",
             "io.muster.routes",
             "io.muster.testkit",
             "io.muster.testkit.cluster");

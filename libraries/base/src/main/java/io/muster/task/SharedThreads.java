@@ -69,6 +69,11 @@ public final class SharedThreads {
         return new Alarm(TIMER, name, quick);
     }
 
+    /** An alarm whose task may block. Two of its runs may overlap. */
+    public static Alarm blockingAlarm(String name, Runnable task) {
+        return alarm(name, () -> start(Surviving.failures(name, task)));
+    }
+
     /** Runs a task once after a delay. The task may block. Cancelling has no effect once the task is due. */
     public static Future<?> after(long delayMs, Runnable task) {
         return TIMER.schedule(() -> start(task), delayMs, TimeUnit.MILLISECONDS);

@@ -1,5 +1,7 @@
 package io.muster.client;
 
+import io.muster.client.locate.KnownCluster;
+import io.muster.client.locate.VoterView;
 import io.muster.client.transport.Channels;
 import io.muster.error.MusterException;
 import io.muster.rpc.v1.ResourceInfo;
@@ -11,9 +13,9 @@ import java.util.function.Consumer;
 public final class InternalAdmin {
     private InternalAdmin() {}
 
-    /** A client on the node's own channels, which follows the node's certificate checks and revocations. */
-    public static MusterAdmin connect(String nodes, Duration timeout, Channels channels) {
-        return MusterAdmin.connect(nodes, timeout, channels);
+    /** A client on the node's own channels, which follows the node's view of the voters, its certificate checks and its revocations. */
+    public static MusterAdmin connect(String clusterId, VoterView voters, Duration timeout, Channels channels) {
+        return new MusterAdmin(KnownCluster.ofNode(clusterId, voters, channels), channels, timeout);
     }
 
     /**

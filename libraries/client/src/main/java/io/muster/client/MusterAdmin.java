@@ -118,7 +118,7 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
     private final AdminCalls calls;
     private final VoterMemories survivors;
 
-    private MusterAdmin(KnownCluster cluster, Channels channels, Duration timeout) {
+    MusterAdmin(KnownCluster cluster, Channels channels, Duration timeout) {
         this.survey = new NodeSurvey(cluster, channels, timeout);
         this.calls = new AdminCalls(cluster, timeout);
         this.survivors = new VoterMemories(cluster, channels, timeout);

@@ -7,7 +7,7 @@ import io.muster.client.locate.KnownCluster;
 import io.muster.client.transport.Channels;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
-import io.muster.net.HostPort;
+import io.muster.members.Membership;
 import io.muster.routes.RouteSource;
 import io.muster.routes.Routes;
 import io.muster.routes.RoutesListener;
@@ -15,7 +15,6 @@ import io.muster.routes.RoutesWatch;
 import io.muster.rpc.v1.WatchRequest;
 import io.muster.text.Lengths;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
@@ -38,6 +37,8 @@ public final class MusterClient implements RouteSource, AutoCloseable {
     /** How long {@link #connect(String)} waits for the first routes. */
     public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
 
+    private static final Duration STALE_AFTER = Duration.ofSeconds(5);
+
     private final KnownCluster cluster;
     private final RouteBoard board = new RouteBoard();
     private final FeedClient feed;
@@ -45,12 +46,10 @@ public final class MusterClient implements RouteSource, AutoCloseable {
 
     private MusterClient(KnownCluster cluster, Channels channels) {
         this.cluster = cluster;
-        List<String> nodes =
-                cluster.bootstrap().stream().map(HostPort::toString).toList();
-        int first = ThreadLocalRandom.current().nextInt(nodes.size()); // spreads clients over the voters
+        int first = ThreadLocalRandom.current().nextInt(cluster.bootstrap().size()); // spreads clients over the voters
         WatchRequest everything =
                 WatchRequest.newBuilder().setWatcher("a routes client").build();
-        this.feed = new FeedClient(everything, first, nodes, channels, board);
+        this.feed = new FeedClient(everything, first, cluster.voters()::endpoints, channels, board);
         this.age = new AgeCheck(cluster, feed, board);
     }
 
@@ -135,6 +134,15 @@ public final class MusterClient implements RouteSource, AutoCloseable {
     @Override
     public RoutesWatch watch(RoutesListener listener) {
         return board.watch(listener);
+    }
+
+    /**
+     * The live members. They count as stale while the {@link #age} is over five seconds.
+     *
+     * @since 0.7.0
+     */
+    public Membership membership() {
+        return board.membership(board::routes, () -> age().compareTo(STALE_AFTER) > 0);
     }
 
     /**

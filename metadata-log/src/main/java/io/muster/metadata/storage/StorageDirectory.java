@@ -39,6 +39,7 @@ import org.jspecify.annotations.Nullable;
  * replaced/N/        the former files of a voter that has rejoined; nothing reads them
  * format.underway    exists while the directory is being formatted; empty, except during a restore
  * generation         the newest generation of the quorum that this node knows of; absent for the first
+ * known-voters.properties  the listeners of the voters that this node has last known
  * generations/N/     the voter's files of generation N: those above from voter.properties to committed, and raft/
  * </pre>
  *
@@ -63,6 +64,7 @@ public final class StorageDirectory implements AutoCloseable {
     static final Set<String> OWN_NAMES = Set.of(
             MetaProperties.FILE,
             JoinedLog.FILE,
+            StoredVoterList.FILE,
             VOTER_PROPERTIES,
             VOTERS_SEEN,
             VOTERS_HEAPS,

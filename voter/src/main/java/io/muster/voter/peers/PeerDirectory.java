@@ -1,5 +1,6 @@
 package io.muster.voter.peers;
 
+import io.muster.client.locate.VoterView;
 import io.muster.config.Role;
 import io.muster.config.Voter;
 import io.muster.metadata.image.MetadataImage;
@@ -27,7 +28,7 @@ import java.util.stream.Stream;
 /**
  * Finds the gRPC listeners of the voters. Raft knows only their node ids and Raft addresses. A listener comes from the registration of the
  * broker in the same process, or from what the voter says in a question or a reply. While a voter is not heard from, the bootstrap servers
- * and the listeners that other voters know are asked which node they are. Nothing is stored: after a restart the search begins at the
+ * and the listeners that other voters know are asked which node they are. After a restart the search begins at the
  * {@link Seeds}. Every voter searches, so a failover changes nothing.
  *
  * <p>Addresses are trusted in two degrees. Those of {@link #endpointOf} and {@link #addressOf} lead to nodes of this cluster; brokers,
@@ -50,15 +51,23 @@ public final class PeerDirectory {
      * @param servers the other bootstrap servers
      * @param listed the node ids in {@code controller.quorum.voters}
      * @param derived the listener that follows from a voter's Raft address, if the bootstrap servers are derived that way
+     * @param known the listeners in the node's view of the voters
      */
     public record Seeds(
-            HostPort self, List<HostPort> servers, Set<Integer> listed, Function<Voter, Optional<HostPort>> derived) {
-        public static Seeds of(NodeConfig config) {
+            HostPort self,
+            List<HostPort> servers,
+            Set<Integer> listed,
+            Function<Voter, Optional<HostPort>> derived,
+            Supplier<Stream<HostPort>> known) {
+        public static Seeds of(NodeConfig config, VoterView view) {
             return new Seeds(
                     config.advertisedListener(),
                     config.otherServers(),
                     config.voters().stream().map(Voter::id).collect(Collectors.toSet()),
-                    config::derivedListenerOf);
+                    config::derivedListenerOf,
+                    () -> view.endpoints().stream()
+                            .flatMap(endpoint -> HostPort.tryParse(endpoint).stream())
+                            .filter(endpoint -> !endpoint.equals(config.advertisedListener())));
         }
     }
 
@@ -193,17 +202,19 @@ public final class PeerDirectory {
         if (last != null) {
             return List.of(last);
         }
-        return Stream.concat(servers().stream(), ifUnlisted(voter).stream())
+        return Stream.concat(servers().stream(), ifUnlisted(voter))
                 .distinct()
                 .filter(server -> mayLeadTo(voter.id(), server))
                 .toList();
     }
 
     /** A voter of the log may be missing from an edited list, and so from the bootstrap servers that are derived from it. */
-    private Optional<HostPort> ifUnlisted(Voter voter) {
+    private Stream<HostPort> ifUnlisted(Voter voter) {
         return seeds.listed().contains(voter.id())
-                ? Optional.empty()
-                : addressOf(voter.id()).or(() -> seeds.derived().apply(voter));
+                ? Stream.empty()
+                : Stream.concat(
+                        addressOf(voter.id()).or(() -> seeds.derived().apply(voter)).stream(),
+                        seeds.known().get());
     }
 
     /** The listener of another voter is left out only while this voter's own is known. */
@@ -252,7 +263,8 @@ public final class PeerDirectory {
         nextRound = now + RETRY_ROUNDS.delay(++searches);
         Set<HostPort> asked = new HashSet<>(Set.of(seeds.self()));
         Stream<HostPort> known = voters.get().stream().flatMap(id -> addressOf(id).stream());
-        List<DescribeNodeReply> replies = askAll(Stream.concat(known, servers().stream()), asked);
+        List<DescribeNodeReply> replies =
+                askAll(Stream.of(known, servers().stream(), seeds.known().get()).flatMap(some -> some), asked);
         askAll(
                 Stream.concat(Stream.of(endpoints()), replies.stream().map(DescribeNodeReply::getVoterListenersMap))
                         .flatMap(listeners -> listeners.entrySet().stream())

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class PeerDirectoryTest {
@@ -28,7 +29,8 @@ class PeerDirectoryTest {
             this::ask,
             "ours",
             1,
-            new PeerDirectory.Seeds(HostPort.parse("n1:1"), List.of(SEED), Set.of(1, 2), voter -> Optional.of(DERIVED)),
+            new PeerDirectory.Seeds(
+                    HostPort.parse("n1:1"), List.of(SEED), Set.of(1, 2), voter -> Optional.of(DERIVED), Stream::empty),
             () -> Set.of(1, 2, 3),
             () -> MetadataImage.EMPTY);
 

@@ -1,5 +1,6 @@
 package io.muster.agent.core.base;
 
+import io.muster.client.locate.VoterView;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.metadata.image.broker.HandledResources;
@@ -9,7 +10,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 
 /**
- * Everything an agent is told before it starts. Immutable. Build one with {@link #builder}.
+ * Everything an agent is told before it starts. Immutable, apart from its view of the voters. Build one with {@link #builder}.
  *
  * @param clusterId the cluster that the storage directory was formatted for
  * @param clusterName its name, for messages; empty for none
@@ -29,7 +30,7 @@ import java.util.OptionalLong;
  * @param capacity relative capacity in hundredths of a share
  * @param replicaLimit how many replicas this process has memory for; 0 for unknown
  * @param endpoints addresses of the application, handed to routers as they are
- * @param bootstrapServers "host:port" of the gRPC listeners of voters, tried in turn; never empty
+ * @param voters where the voters are found, now and later; at least one is configured
  * @param heartbeatIntervalMs pause between heartbeats until the controller names another; milliseconds
  * @param rpcTimeoutMs how long a connection attempt or an answer may take; milliseconds
  * @param leaseMs the lease this broker expects; the controller's answer counts; milliseconds
@@ -71,7 +72,7 @@ public record AgentSettings(
         int capacity,
         int replicaLimit,
         Map<String, String> endpoints,
-        List<String> bootstrapServers,
+        VoterView voters,
         long heartbeatIntervalMs,
         long rpcTimeoutMs,
         long leaseMs,
@@ -98,13 +99,13 @@ public record AgentSettings(
         declared = Map.copyOf(declared);
         tags = Map.copyOf(tags);
         endpoints = Map.copyOf(endpoints);
-        bootstrapServers = List.copyOf(bootstrapServers);
+
         diedLeading = List.copyOf(diedLeading);
         require(!clusterId.isEmpty(), "the cluster id is missing");
         require(nodeId >= 0, "the node id " + nodeId + " is negative");
         require(!incarnation.isEmpty() && !directoryId.isEmpty(), "the incarnation or the directory id is missing");
         require(!host.isEmpty(), "the advertised host is missing");
-        require(!bootstrapServers.isEmpty(), "no bootstrap server is configured");
+        require(!voters.configured().isEmpty(), "no bootstrap server is configured");
     }
 
     private static void require(boolean holds, String problem) {

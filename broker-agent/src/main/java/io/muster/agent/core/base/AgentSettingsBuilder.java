@@ -1,5 +1,6 @@
 package io.muster.agent.core.base;
 
+import io.muster.client.locate.VoterView;
 import io.muster.config.BrokerKeys;
 import io.muster.config.NodeKeys;
 import io.muster.config.Settings;
@@ -22,7 +23,7 @@ public final class AgentSettingsBuilder {
     private String host = "localhost";
     private long generation = Generation.FIRST;
     private int port;
-    private List<String> bootstrapServers = List.of();
+    private VoterView voters = new VoterView(List.of());
     private List<UnfinishedLead> diedLeading = List.of();
     private LocalData data = LocalData.UNKNOWN;
     private LogMemory logMemory = LogMemory.NONE;
@@ -59,7 +60,11 @@ public final class AgentSettingsBuilder {
     }
 
     public AgentSettingsBuilder bootstrapServers(List<String> value) {
-        bootstrapServers = value;
+        return voters(new VoterView(value));
+    }
+
+    public AgentSettingsBuilder voters(VoterView value) {
+        voters = value;
         return this;
     }
 
@@ -131,7 +136,7 @@ public final class AgentSettingsBuilder {
                 settings.get(BrokerKeys.CAPACITY),
                 settings.find(BrokerKeys.REPLICAS_MAX).orElse(replicaLimit),
                 settings.find(BrokerKeys.ENDPOINTS).orElse(Map.of()),
-                bootstrapServers,
+                voters,
                 settings.get(BrokerKeys.HEARTBEAT_INTERVAL_MS),
                 settings.get(BrokerKeys.RPC_TIMEOUT_MS),
                 settings.get(BrokerKeys.LEASE_MS),

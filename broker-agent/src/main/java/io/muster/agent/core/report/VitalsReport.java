@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reports this broker's lapses, overlaps, give-ups, failing jobs, resources that it has never served, its rollout gate and its data directory when they change. Not thread-safe, except for
- * {@link #dataChecked}.
+ * {@link #dataChecked} and {@link #configChecked}.
  */
 public final class VitalsReport {
     private static final long LAPSE_WINDOW_NS = Duration.ofMinutes(5).toNanos();
@@ -41,6 +41,8 @@ public final class VitalsReport {
     private RolloutEvidence sentEvidence = RolloutEvidence.getDefaultInstance();
     private ControllerFailures ofController = ControllerFailures.getDefaultInstance();
     private String lastGiveUp = "";
+    private String feedProblem = "";
+    private volatile String configProblem = "";
     private volatile BrokerVitals space = BrokerVitals.getDefaultInstance();
     private @Nullable BrokerVitals sent;
 
@@ -100,6 +102,14 @@ public final class VitalsReport {
         }
     }
 
+    public void feedChecked(String problem) {
+        feedProblem = problem;
+    }
+
+    public void configChecked(String problem) {
+        configProblem = problem;
+    }
+
     public String dataProblem() {
         return space.getDataProblem();
     }
@@ -131,6 +141,8 @@ public final class VitalsReport {
                 .addAllNeverServed(failures.report(nowNs))
                 .setRefusedResource(conflict(false))
                 .setUnprotectedResource(conflict(true))
+                .setFeedProblem(feedProblem)
+                .setOutdatedConfig(configProblem)
                 .setRollout(rollout.status())
                 .setLastGiveUp(giveUpsNs.isEmpty() ? "" : lastGiveUp)
                 .build();

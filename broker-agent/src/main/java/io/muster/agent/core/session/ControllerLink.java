@@ -62,8 +62,7 @@ public final class ControllerLink {
     private long controllerEpoch;
     /** The epoch of the last announcement. */
     private long announcedEpoch = -1;
-    /** Its sender. */
-    private String announcedEndpoint = "";
+
     /** The next attempt follows an announcement. */
     private boolean followsAnnouncement;
     /**
@@ -96,7 +95,7 @@ public final class ControllerLink {
         this.settings = settings;
         this.me = settings.nodeId();
         this.outputs = outputs;
-        this.finder = new ControllerFinder(settings.bootstrapServers(), me, random);
+        this.finder = new ControllerFinder(settings.voters()::endpoints, me, random);
         this.session = new Session(settings, outputs, random);
         this.probe = new DirectProbe(outputs, session::newStream, random);
     }
@@ -123,7 +122,7 @@ public final class ControllerLink {
         }
         if (session.isCurrent(stream) && session.phase() == SessionPhase.CONNECTING) {
             unreachable.remove(session.endpoint());
-            session.connected(image, unreachable, nowNs);
+            session.connected(image, unreachable, brokerEpoch >= 0, nowNs);
         }
     }
 
@@ -138,7 +137,7 @@ public final class ControllerLink {
     /** A voter says that it is the controller. If that is news, it is tried at once, whatever this broker is waiting for. */
     public synchronized void announced(String endpoint, long epoch, long nowNs) {
         announcedEpoch = epoch;
-        announcedEndpoint = endpoint;
+
         if (epoch <= controllerEpoch) {
             return;
         }
@@ -196,9 +195,6 @@ public final class ControllerLink {
             // Only the connection may have failed, and then no announcement follows.
             boolean retries = nextController.isEmpty() && isOpen() && getsAnnouncements();
             finder.hint(retries ? session.endpoint() : nextController);
-        }
-        if (!finder.hasHint() && !settings.bootstrapServers().contains(announcedEndpoint)) {
-            finder.hint(announcedEndpoint); // once per round: all bootstrap servers may have been replaced
         }
         close();
         finder.failed(nowNs, brokerEpoch >= 0 ? MAX_PAUSE_REGISTERED_NS : MAX_PAUSE_JOINING_NS);
@@ -296,7 +292,8 @@ public final class ControllerLink {
         if (firstJoin) {
             foreign.refused(session.endpoint(), refusal);
         }
-        boolean allAreForeign = firstJoin && foreign.containsAll(settings.bootstrapServers());
+        boolean allAreForeign =
+                firstJoin && foreign.containsAll(settings.voters().configured());
         return switch (refusal.getCode()) {
             case NOT_CONTROLLER -> {
                 boolean knowsNone = refusal.getController().isEmpty()

@@ -37,6 +37,7 @@ public final class FeedIntake {
     /** True while {@link #image} may have batches that the quorum has lost. */
     private boolean hasDiverged;
 
+    private String problem = "";
     private long controllersLogId;
     private EpochStart epochStart = EpochStart.getDefaultInstance();
 
@@ -134,6 +135,20 @@ public final class FeedIntake {
     /** True once each time the feed has stood still for too long. */
     public boolean isStalled(long nowNs) {
         return watch.isStalled(nowNs);
+    }
+
+    /** Why this broker is cut off from the metadata, which is logged when it begins and ends; empty if it is not. A lapse does not end that. */
+    public String problem(boolean hasLease, long patienceNs, long nowNs) {
+        boolean hasStalled = watch.hasStalledFor(patienceNs, nowNs);
+        if (hasStalled && hasLease && problem.isEmpty()) {
+            problem = "it has a lease, but has received no metadata since offset " + image.nextOffset()
+                    + ", so it follows no assignment and its routes are stale. Check its connections to the voters";
+            LOG.warn("Broker {} is cut off from the metadata: {}.", me, problem);
+        } else if (!hasStalled && !problem.isEmpty()) {
+            problem = "";
+            LOG.info("Broker {} receives metadata again", me);
+        }
+        return problem;
     }
 
     /** When {@link #isStalled} is to be asked next; {@link Nanos#NEVER} for never. */

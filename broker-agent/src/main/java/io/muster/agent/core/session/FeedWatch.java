@@ -14,6 +14,9 @@ public final class FeedWatch {
     private long appliedOffset;
     private long committedOffset;
     private long waitingSinceNs;
+    /** Since when it has been behind without any progress. */
+    private long stalledSinceNs = Nanos.NEVER;
+
     private long deadlineNs = Nanos.NEVER;
 
     public FeedWatch(long rpcTimeoutNs, RandomGenerator random) {
@@ -23,6 +26,9 @@ public final class FeedWatch {
     /** The controller has committed everything below {@code offset}. */
     void committed(long offset, long nowNs) {
         committedOffset = Math.max(committedOffset, offset);
+        if (appliedOffset < committedOffset) {
+            stalledSinceNs = Math.min(stalledSinceNs, nowNs);
+        }
         if (deadlineNs == Nanos.NEVER) {
             timeout.onResponse(0);
             restart(nowNs);
@@ -33,12 +39,16 @@ public final class FeedWatch {
     void forget() {
         appliedOffset = 0;
         committedOffset = 0;
+        stalledSinceNs = Nanos.NEVER;
         deadlineNs = Nanos.NEVER;
     }
 
     /** The feed has delivered everything below {@code offset}. */
     void progress(long offset, long nowNs) {
-        appliedOffset = Math.max(appliedOffset, offset);
+        if (offset > appliedOffset) {
+            appliedOffset = offset;
+            stalledSinceNs = offset < committedOffset ? nowNs : Nanos.NEVER;
+        }
         if (deadlineNs != Nanos.NEVER) {
             timeout.onResponse(nowNs - waitingSinceNs);
             restart(nowNs);
@@ -58,6 +68,10 @@ public final class FeedWatch {
     private void restart(long nowNs) {
         waitingSinceNs = nowNs;
         deadlineNs = appliedOffset < committedOffset ? nowNs + timeout.nextNs() : Nanos.NEVER;
+    }
+
+    boolean hasStalledFor(long durationNs, long nowNs) {
+        return stalledSinceNs <= nowNs - durationNs;
     }
 
     long committedOffset() {

@@ -132,7 +132,7 @@ final class Session {
      *
      * @param unreachable a follower relays the session if the controller is one of these
      */
-    void connected(MetadataImage image, Collection<String> unreachable, long nowNs) {
+    void connected(MetadataImage image, Collection<String> unreachable, boolean wasRegistered, long nowNs) {
         phase = SessionPhase.REGISTERING;
         connectTimeout.onResponse(nowNs - openedNs);
         deadlineNs = nowNs + responseTimeoutNs();
@@ -141,6 +141,7 @@ final class Session {
                 .setClusterId(settings.clusterId())
                 .setClusterName(settings.clusterName())
                 .setGeneration(generation)
+                .setWasRegistered(wasRegistered)
                 .setShutdownTimeoutMs(settings.shutdownTimeoutMs())
                 .setBroker(Registrations.of(settings, endpoints))
                 .addAllDiedLeading(diedLeading());

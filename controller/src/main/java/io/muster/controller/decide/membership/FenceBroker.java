@@ -116,7 +116,9 @@ public record FenceBroker(
             records.add(record.build());
         }
         records.addAll(transitions.records());
-        String verb = done ? " was fenced: " : " is being fenced: ";
+        String verb = kind == CauseKind.GRACEFUL_STOP
+                ? (done ? " has stopped: " : " is stopping: ")
+                : (done ? " was fenced: " : " is being fenced: ");
         String sentence = Sentences.join("Broker " + id + verb + Sentences.clause(reason), transitions.summary());
         return Decision.of(kind, Decision.CONTROLLER, sentence, records).withRest(!done, this);
     }

@@ -58,6 +58,7 @@ import org.jspecify.annotations.Nullable;
  * @param lastDataStamp the newest stamp that the last process has reported for its data directory; 0 if none is known
  * @param diedLeading leads that were under way when its last process ended: each may be what it died of
  * @param parking when a partition is parked
+ * @param isVoterStart the process has never been registered, and its directory is that of a current voter
  */
 public record RegisterBroker(
         Registration broker,
@@ -65,7 +66,8 @@ public record RegisterBroker(
         long sessionCheckedAt,
         long lastDataStamp,
         List<LeadReport> diedLeading,
-        Parking parking)
+        Parking parking,
+        boolean isVoterStart)
         implements Command<Long> {
     /** Largest node id. */
     public static final int MAX_ID = NodeId.MAX;
@@ -81,7 +83,7 @@ public record RegisterBroker(
 
     /** With the default rules, no lead under way, and no concurrent registration. */
     public RegisterBroker(Registration broker, boolean oldHasSession) {
-        this(broker, oldHasSession, Long.MAX_VALUE, 0, List.of(), Parking.DEFAULTS);
+        this(broker, oldHasSession, Long.MAX_VALUE, 0, List.of(), Parking.DEFAULTS, false);
     }
 
     /**
@@ -107,7 +109,9 @@ public record RegisterBroker(
             return Decision.nothing(known.getAsLong());
         }
         checkLevel(image.formatLevel());
-        image.removedBroker(broker.getBrokerId()).ifPresent(this::checkMayFollow);
+        image.removedBroker(broker.getBrokerId())
+                .filter(removed -> !removed.wasReadmitted(image.broker(removed.id()), broker.getDirectoryId()))
+                .ifPresent(this::checkMayFollow);
         Broker old = image.broker(broker.getBrokerId()).orElse(null);
         if (old == null) {
             checkRoom(image);
@@ -153,12 +157,12 @@ public record RegisterBroker(
                 : broker.getDataId();
     }
 
-    /** A late process of a removed broker must not bring it back. */
+    /** A late process of a removed broker must not bring it back. A voter cannot take another directory, so a later start of it may. */
     private void checkMayFollow(RemovedBroker removed) {
         String when = Instant.ofEpochMilli(removed.removedMs())
                 .truncatedTo(ChronoUnit.SECONDS)
                 .toString();
-        if (removed.directories().contains(broker.getDirectoryId())) {
+        if (removed.directories().contains(broker.getDirectoryId()) && !(isVoterStart && removed.idIsFree())) {
             throw new MusterException(
                     ErrorCode.ALREADY_EXISTS,
                     "Broker " + removed.id() + " was permanently removed from this cluster at " + when

@@ -15,7 +15,7 @@ import io.muster.rpc.v1.FreeBrokerIdRequest;
 import java.util.List;
 
 /**
- * Lets another storage directory use the id of a broker that was removed for good.
+ * Lets another storage directory, or the next start of a voter, use the id of a broker that was removed for good.
  *
  * @param request which id
  */

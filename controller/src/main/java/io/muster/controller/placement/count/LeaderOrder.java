@@ -9,6 +9,9 @@ import java.util.stream.IntStream;
 /**
  * Evens out who is preferred as leader, inside the replica sets, so no data moves. A surplus travels to a lack along the shortest
  * path of partitions (augmenting paths, as for bipartite matching); every path lowers what is outside the bands, so it ends.
+ *
+ * <p>Beside an {@linkplain ReplicaTable#hasAbsentSurplus absent surplus}, a broker that is down stays preferred for its share. The live ones share
+ * all partitions, and those for which they stand in count as theirs.
  */
 public final class LeaderOrder {
     /** Partitions of one broker that a search looks at before it turns to the next broker. */
@@ -31,6 +34,10 @@ public final class LeaderOrder {
     /** In how many of these partitions each broker is another replica than the preferred one. */
     private final int[] standby;
 
+    private final boolean countsStandIns;
+    /** By broker, the partitions that it leads because their preferred broker is down. All 0 unless they are counted. */
+    private final int[] standIns;
+
     /** Each broker leads in proportion to its share of the replicas. */
     public LeaderOrder(ReplicaTable table, FairShares fairShares) {
         this.table = table;
@@ -38,14 +45,40 @@ public final class LeaderOrder {
         this.brokerCount = table.brokers().size();
         this.floor = new int[brokerCount];
         this.ceil = new int[brokerCount];
+        this.countsStandIns = table.hasAbsentSurplus(fairShares);
+        this.standIns = new int[brokerCount];
+        double liveShares = 0;
         for (int b = 0; b < brokerCount; b++) {
-            floor[b] = FairShares.floorOf(shares[b]);
-            ceil[b] = FairShares.ceilOf(shares[b]);
+            liveShares += takesPart(b) ? shares[b] : 0;
+        }
+        for (int b = 0; b < brokerCount; b++) {
+            double share = countsStandIns && takesPart(b) && liveShares > 0
+                    ? shares[b] * table.partitions() / liveShares
+                    : shares[b];
+            floor[b] = FairShares.floorOf(share);
+            ceil[b] = FairShares.ceilOf(share);
+        }
+        for (int p = 0; countsStandIns && p < table.partitions(); p++) {
+            if (isLedByStandIn(p)) {
+                standIns[table.firstLive(p)]++;
+            }
         }
         this.head = new int[brokerCount];
         this.next = new int[table.partitions()];
         this.previous = new int[table.partitions()];
         this.standby = new int[brokerCount];
+    }
+
+    private boolean takesPart(int b) {
+        return !countsStandIns || table.brokers().isLive(b);
+    }
+
+    private boolean isLedByStandIn(int p) {
+        return table.first(p) >= 0 && !takesPart(table.first(p)) && table.firstLive(p) >= 0;
+    }
+
+    private int led(int b) {
+        return table.firsts(b) + standIns[b];
     }
 
     private static double[] proportionalShares(ReplicaTable table, FairShares fairShares) {
@@ -74,14 +107,29 @@ public final class LeaderOrder {
      * continues a path that did not fit into a batch instead of reverting it.
      */
     public IntStream even(int limit) {
-        if (table.width() < 2 || isEven()) {
+        if (table.width() < 2 || (!countsStandIns && isEven())) {
             return inOrder.build();
         }
         link();
+        confirmStandIns(limit);
         run(this::isOver, this::isUnder, limit);
         run(this::isOver, this::hasRoom, limit);
         run(this::canGive, this::isUnder, limit);
         return inOrder.build();
+    }
+
+    /** A broker that is down keeps no more than its share. That moves no leadership. */
+    private void confirmStandIns(int limit) {
+        for (int p = 0; countsStandIns && p < table.partitions() && changes < limit; p++) {
+            int absent = table.first(p);
+            if (isLedByStandIn(p) && !table.isFrozen(p) && table.firsts(absent) > ceil[absent]) {
+                int standIn = table.firstLive(p);
+                if (table.brokers().mayGive(absent) && table.brokers().mayBePreferred(standIn)) {
+                    shift(p, absent, standIn);
+                    standIns[standIn]--;
+                }
+            }
+        }
     }
 
     /** As {@link #even}, within the {@link RolloutShares}. It takes no path, which could lead through an outgoing broker. */
@@ -105,19 +153,19 @@ public final class LeaderOrder {
     }
 
     private boolean isOver(int b) {
-        return table.firsts(b) > ceil[b] && table.brokers().mayGive(b);
+        return takesPart(b) && led(b) > ceil[b] && table.brokers().mayGive(b);
     }
 
     private boolean isUnder(int b) {
-        return table.firsts(b) < floor[b] && table.brokers().mayBePreferred(b);
+        return takesPart(b) && led(b) < floor[b] && table.brokers().mayBePreferred(b);
     }
 
     private boolean hasRoom(int b) {
-        return table.firsts(b) < ceil[b] && table.brokers().mayBePreferred(b);
+        return takesPart(b) && led(b) < ceil[b] && table.brokers().mayBePreferred(b);
     }
 
     private boolean canGive(int b) {
-        return table.firsts(b) > floor[b] && table.brokers().mayGive(b);
+        return takesPart(b) && led(b) > floor[b] && table.brokers().mayGive(b);
     }
 
     private void run(IntPredicate gives, IntPredicate takes, int limit) {
@@ -187,7 +235,7 @@ public final class LeaderOrder {
             for (int looks = 0; looks < LOOKS && p >= 0; looks++) {
                 for (int i = 1; i < table.width(); i++) {
                     int other = table.at(p, i);
-                    if (other < 0 || seen.get(other)) {
+                    if (other < 0 || seen.get(other) || !takesPart(other)) {
                         continue;
                     }
                     seen.set(other);

@@ -41,7 +41,7 @@ public final class ReplicaMoves {
     /** A postponed partition has a replica that its broker could give. */
     private boolean hasPostponed;
 
-    private record Searches(CircularSearch standbys, CircularSearch all) {}
+    private record Searches(CircularSearch best, CircularSearch all) {}
 
     /** Takes each move that was chosen. */
     public interface MoveSink {
@@ -285,7 +285,8 @@ public final class ReplicaMoves {
 
     /**
      * A partition whose replica can go from {@code from} to {@code to}, or -1. One that does not prefer {@code from} as its leader
-     * comes first: moving a standby interrupts nobody. The search starts at a stable hash, so that gifts are spread.
+     * comes first: moving a standby interrupts nobody. But beside an {@linkplain ReplicaTable#hasAbsentSurplus absent surplus}, one that
+     * only {@code from} can lead does, because nothing else takes that leadership from it. The search starts at a stable hash, so that gifts are spread.
      */
     int find(int from, int to, int except) {
         if (!mayGet(to)) {
@@ -298,12 +299,13 @@ public final class ReplicaMoves {
                     : StableHash.below(
                             list.length, StableHash.mix(table.resource().id(), pair));
             IntPredicate fits = p -> mayMove(p, from, to);
+            IntPredicate isBest =
+                    table.hasAbsentSurplus(fairShares) ? p -> table.isSoleLive(p, from) : p -> table.first(p) != from;
             return new Searches(
-                    new CircularSearch(list, start, p -> table.first(p) != from && fits.test(p)),
-                    new CircularSearch(list, start, fits));
+                    new CircularSearch(list, start, isBest.and(fits)), new CircularSearch(list, start, fits));
         });
-        int standby = begun.standbys().first(except);
-        return standby >= 0 ? standby : begun.all().first(except);
+        int best = begun.best().first(except);
+        return best >= 0 ? best : begun.all().first(except);
     }
 
     /** Only a move of the partition changes the answer, and that freezes it. */

@@ -153,6 +153,41 @@ public final class ReplicaTable {
         return assigned[partition * width];
     }
 
+    /** The first live broker of a partition, which leads it while the preferred one is down; -1 for none. */
+    int firstLive(int partition) {
+        for (int i = 0; i < width; i++) {
+            int b = at(partition, i);
+            if (b >= 0 && brokers.isLive(b)) {
+                return b;
+            }
+        }
+        return EMPTY;
+    }
+
+    /** True if no other live broker holds the partition, so that this one has to lead it. */
+    boolean isSoleLive(int partition, int broker) {
+        for (int i = 0; i < width; i++) {
+            int b = at(partition, i);
+            if (b >= 0 && b != broker && brokers.isLive(b)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /**
+     * True if a broker is down with more replicas than its share, as when others have joined meanwhile. It cannot give them away, so a few
+     * brokers would stand in for it. A restart in an even cluster does not cause that.
+     */
+    boolean hasAbsentSurplus(FairShares shares) {
+        for (int b = 0; b < brokers.size(); b++) {
+            if (!brokers.isLive(b) && shares.isCounted(b) && replicas[b] > shares.ceil(b) + 1) {
+                return width > 1 && !brokers.versions().rollout().isActive();
+            }
+        }
+        return false;
+    }
+
     /** The partitions that prefer each broker and may change. */
     int[][] byFirst() {
         return byBroker(1, firsts);

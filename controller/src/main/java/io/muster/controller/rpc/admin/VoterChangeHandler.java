@@ -3,7 +3,6 @@ package io.muster.controller.rpc.admin;
 import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
 import io.muster.client.Answers;
-import io.muster.config.QuorumKeys;
 import io.muster.config.Settings;
 import io.muster.config.Voter;
 import io.muster.controller.decide.cluster.Reconfiguration;
@@ -22,11 +21,13 @@ import io.muster.rpc.v1.ChangeVotersRequest;
 import io.muster.rpc.v1.DescribeNodeReply;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Drives a {@link Reconfiguration} against the log. Thread-safe. */
@@ -75,7 +76,7 @@ final class VoterChangeHandler {
         switch (step) {
             case POLL -> perform(poll(change), change, newcomer, reply);
             case VALIDATE -> {
-                checkFounder(change, newcomer);
+                checkFounders(change);
                 perform(validate(change, newcomer), change, newcomer, reply);
             }
             case RESIGN -> controller.log().resign().thenAccept(done -> replies.refuse(reply, change.resigned(done)));
@@ -85,27 +86,45 @@ final class VoterChangeHandler {
         }
     }
 
-    /** The only voter is this node. On a blank disk it has only its config, which must therefore lead it to the second voter. */
-    private void checkFounder(Reconfiguration change, @Nullable Newcomer newcomer) {
-        Settings own = controller.settings().node();
-        if (newcomer == null || change.current().size() > 1 || change.next().size() == 1 || !Voter.foundsAlone(own)) {
+    /**
+     * On a blank disk a voter has only its config. Its bootstrap servers do not protect it, because they may all be down when it starts. A voter that
+     * replaces its former self is not refused: that repairs the quorum, and changes no node of it.
+     */
+    private void checkFounders(Reconfiguration change) {
+        Set<Integer> next = nodesOf(change.next());
+        if (next.size() == 1 || next.equals(nodesOf(change.current()))) {
             return;
         }
-        if (own.find(QuorumKeys.BOOTSTRAP_SERVERS).orElse(List.of()).stream()
-                .noneMatch(server -> server.toString().equals(newcomer.listener()))) {
-            int founder = change.current().get(0).nodeId();
+        Settings own = controller.settings().node();
+        Stream<Integer> self = Voter.self(own).filter(_ -> Voter.foundsAlone(own)).map(Voter::id).stream();
+        Stream<Integer> asked = others.voters().stream()
+                .filter(node -> node.getClusterId().equals(controller.clusterId()) && foundsAlone(node))
+                .map(DescribeNodeReply::getNodeId);
+        Optional<Integer> founder =
+                Stream.concat(self, asked).filter(next::contains).findFirst();
+        if (founder.isPresent()) {
             throw new MusterException(
                     ErrorCode.FAILED_PRECONDITION,
-                    "Voter " + founder
+                    "Voter " + founder.get()
                             + " lists only itself, so it would start a second cluster if it lost its directory."
                             + " Set controller.quorum.voters="
                             + change.next().stream()
                                     .map(seat -> seat.nodeId() + "@" + seat.endpoint())
                                     .collect(Collectors.joining(","))
-                            + " on node " + founder
+                            + " on node " + founder.get()
                             + ", with any further voters that you will add. Restart that node, and"
-                            + " add the voter again.");
+                            + " repeat the change.");
         }
+    }
+
+    private static Set<Integer> nodesOf(List<VoterSeat> seats) {
+        return seats.stream().map(VoterSeat::nodeId).collect(Collectors.toSet());
+    }
+
+    private static boolean foundsAlone(DescribeNodeReply node) {
+        return !node.getClusterName().isEmpty()
+                && node.getQuorumVotersCount() == 1
+                && node.getQuorumVoters(0).startsWith(node.getNodeId() + "@");
     }
 
     /** A lease needs the new voters as soon as the change is in a log, so the brokers connect to them first. */

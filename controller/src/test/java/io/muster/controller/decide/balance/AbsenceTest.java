@@ -9,8 +9,11 @@ import io.muster.controller.decide.membership.StopBroker;
 import io.muster.controller.decide.membership.UnfenceBroker;
 import io.muster.log.v1.CauseKind;
 import io.muster.rpc.v1.Registration;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** When the places of a broker are given to others though it comes back now and then. */
 class AbsenceTest {
@@ -92,5 +95,30 @@ class AbsenceTest {
         assertThat(isReplaced())
                 .as("it registers again and again and is never ready")
                 .isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void brokersThatJoinWhileAnotherIsDownLeadEvenShares(int replicas) {
+        Decider grown = Decider.cluster(3);
+        grown.create("orders", 240, replicas);
+        grown.kill(3);
+
+        IntStream.rangeClosed(4, 11).forEach(id -> grown.join(Decider.record(id, "", 100, "first")));
+        grown.settle();
+
+        assertThat(IntStream.rangeClosed(1, 11)
+                        .filter(id -> id != 3)
+                        .map(id -> grown.image().work(id).leaders()))
+                .allMatch(leaders -> Math.abs(leaders - 24) <= 2);
+        assertThat(grown.image().work(3).replicas()).isEqualTo(80 * replicas);
+    }
+
+    @Test
+    void aBrokerThatIsDownInAnEvenClusterMovesNothingElse() {
+        decider.settle();
+        decider.kill(2);
+
+        assertThat(decider.balance()).isZero();
     }
 }

@@ -288,7 +288,8 @@ class ColocationTest {
                         .setPartition(partition)
                         .setLeaderEpoch(suspect.leaderEpoch())
                         .build()),
-                Parking.DEFAULTS));
+                Parking.DEFAULTS,
+                false));
         decider.run(new UnfenceBroker(owner, decider.epoch(owner), "it is ready"));
         decider.agentsWork();
         assertThat(decider.image().suspect(suspect.slot())).isPresent();

@@ -37,7 +37,7 @@ class OlderCopyTest {
         cluster.kill(1);
         cluster.decider.advance(3_600_000);
         long epoch = cluster.decider.run(
-                new RegisterBroker(process.build(), false, Long.MAX_VALUE, 100, List.of(), Parking.DEFAULTS));
+                new RegisterBroker(process.build(), false, Long.MAX_VALUE, 100, List.of(), Parking.DEFAULTS, false));
         String sentence = cluster.decider.sentence();
         cluster.decider.run(new UnfenceBroker(1, epoch, "it is ready"));
         return sentence;

@@ -26,7 +26,8 @@ class FenceBrokerTest {
         assertThat(decider.fence(1, kind)).isTrue();
         long offset = decider.image().nextOffset() - 1;
         assertThat(decider.sentence())
-                .isEqualTo("Broker 1 was fenced: no heartbeat for 3000 ms; 100 partitions moved to 2 brokers");
+                .isEqualTo("Broker 1 " + (kind == CauseKind.GRACEFUL_STOP ? "has stopped" : "was fenced")
+                        + ": no heartbeat for 3000 ms; 100 partitions moved to 2 brokers");
         assertThat(decider.lastBatch().getCause().getKind()).isEqualTo(kind);
         // Each had 100, and gets about half; exactly half is not to be had with the replicas there are.
         assertThat(decider.leaders(2)).isBetween(145, 155);

@@ -95,7 +95,8 @@ class ParkingTest {
 
     private void register(int broker, List<LeadReport> reports) {
         Registration record = Decider.record(broker, "", 100, "again-" + ++starts);
-        decider.run(new RegisterBroker(record, false, Long.MAX_VALUE, 0, List.copyOf(reports), Parking.DEFAULTS));
+        decider.run(
+                new RegisterBroker(record, false, Long.MAX_VALUE, 0, List.copyOf(reports), Parking.DEFAULTS, false));
     }
 
     @Test

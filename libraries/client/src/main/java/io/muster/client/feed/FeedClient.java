@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
@@ -58,13 +59,13 @@ public final class FeedClient implements Feed {
     /**
      * @param request what to watch, and who watches; the offset and the format level are set here
      * @param nodeId determines the first voter, so that brokers are spread over the voters
-     * @param bootstrap "host:port" of voters
+     * @param voters "host:port" of the current ones
      */
     public FeedClient(
-            WatchRequest request, int nodeId, List<String> bootstrap, Channels channels, FeedListener listener) {
+            WatchRequest request, int nodeId, Supplier<List<String>> voters, Channels channels, FeedListener listener) {
         this.request =
                 request.toBuilder().setMaxFormatLevel(LogCodec.NEWEST_LEVEL).build();
-        this.sources = new FeedSources(bootstrap, nodeId);
+        this.sources = new FeedSources(voters, nodeId);
         this.channels = channels;
         this.follower = new FeedFollower(request.getClusterId(), listener);
     }
@@ -108,11 +109,6 @@ public final class FeedClient implements Feed {
         List<String> others =
                 servers.stream().filter(server -> !server.equals(self)).toList();
         return others.isEmpty() ? servers : others;
-    }
-
-    /** Follows this voter too when another is needed, although it was not given. */
-    public void learn(String endpoint) {
-        execute(() -> sources.learn(endpoint));
     }
 
     /**

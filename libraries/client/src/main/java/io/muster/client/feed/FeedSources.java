@@ -1,53 +1,37 @@
 package io.muster.client.feed;
 
-import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** The voters to follow, in turn. Different brokers begin with different voters. Not thread-safe. */
 final class FeedSources {
-    /** Voters that were not given but learned; the oldest is forgotten for a further one. */
-    private static final int LEARNED_MAX = 16;
-
-    private final List<String> order;
-    private final int given;
+    private final Supplier<List<String>> voters;
     private int next;
+    private int takenInRound;
+    private String preferred = "";
 
-    FeedSources(List<String> bootstrap, int nodeId) {
-        List<String> rotated = new ArrayList<>();
-        for (int i = 0; i < bootstrap.size(); i++) {
-            rotated.add(bootstrap.get(Math.floorMod(nodeId + i, bootstrap.size())));
-        }
-        order = rotated;
-        given = order.size();
-    }
-
-    /** Adds a voter that was not given. It is tried next. */
-    void learn(String endpoint) {
-        if (order.contains(endpoint)) {
-            return;
-        }
-        if (order.size() - given == LEARNED_MAX) {
-            order.remove(given);
-        }
-        order.add(endpoint);
-        next = order.size() - 1;
+    /** @param voters the current ones; never empty */
+    FeedSources(Supplier<List<String>> voters, int nodeId) {
+        this.voters = voters;
+        this.next = nodeId;
     }
 
     /** Makes this voter the next one. */
     void prefer(String endpoint) {
-        learn(endpoint);
-        next = order.indexOf(endpoint);
+        preferred = endpoint;
     }
 
     /** The next voter to try. */
     String take() {
-        String endpoint = order.get(next);
-        next = (next + 1) % order.size();
+        List<String> all = voters.get();
+        String endpoint = preferred.isEmpty() ? all.get(Math.floorMod(next++, all.size())) : preferred;
+        preferred = "";
+        takenInRound = (takenInRound + 1) % all.size();
         return endpoint;
     }
 
-    /** True after the last voter in the list: all have been tried. */
+    /** True after the last voter of a round: all have been tried. */
     boolean isRoundOver() {
-        return next == 0;
+        return takenInRound == 0;
     }
 }

@@ -6,7 +6,6 @@ import io.muster.client.locate.KnownCluster;
 import io.muster.error.MusterException;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.MetadataImage;
-import io.muster.net.HostPort;
 import io.muster.rpc.v1.DescribeQuorumReply;
 import io.muster.rpc.v1.DescribeQuorumRequest;
 import io.muster.task.Surviving;
@@ -64,7 +63,7 @@ public final class AgeCheck implements AutoCloseable {
         } catch (MusterException e) {
             LOG.debug("Cannot confirm that the routes are current: {}", e.getMessage());
         }
-        cluster.controller().map(HostPort::toString).ifPresent(feed::learn);
+
         long known = source.routes().offset();
         if (age.behind(System.nanoTime(), known).compareTo(BEHIND_MAX) > 0) {
             feed.reopen("it is stalled at offset " + known + ", behind the controller");

@@ -5,7 +5,6 @@ import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.routes.RoutesChange;
 import io.muster.routes.RoutesListener;
-import io.muster.routes.RoutesWatch;
 import io.muster.task.Threads;
 import java.util.List;
 import java.util.function.Consumer;
@@ -15,11 +14,11 @@ import org.jspecify.annotations.Nullable;
  * Tells one listener what has changed, on a thread of its own. What comes while the listener is busy is told as one change afterwards.
  * Thread-safe.
  */
-final class ListenerThread implements RoutesWatch {
+final class ListenerThread implements ImageWatch {
     private static final SafeLogger LOG = SafeLogger.of(ListenerThread.class);
 
     private final RoutesListener listener;
-    private final Consumer<ListenerThread> onClose;
+    private final Consumer<ImageWatch> onClose;
     private MetadataImage newest = MetadataImage.EMPTY;
     private Touched touched = new Touched();
     private boolean closed;
@@ -27,24 +26,25 @@ final class ListenerThread implements RoutesWatch {
     private MetadataImage told = MetadataImage.EMPTY;
 
     /** @param onClose called when it is closed */
-    ListenerThread(RoutesListener listener, Consumer<ListenerThread> onClose) {
+    ListenerThread(RoutesListener listener, Consumer<ImageWatch> onClose) {
         this.listener = listener;
         this.onClose = onClose;
     }
 
-    void start() {
+    @Override
+    public void start() {
         Threads.daemon("muster-routes", this::run).start();
     }
 
-    /** A newer image is known, after these batches. */
-    synchronized void applied(MetadataImage image, List<Applied> batches) {
+    @Override
+    public synchronized void applied(MetadataImage image, List<Applied> batches) {
         touched.add(batches);
         newest = image;
         notifyAll();
     }
 
-    /** A newer image is known, and not what has changed in it. */
-    synchronized void replaced(MetadataImage image) {
+    @Override
+    public synchronized void replaced(MetadataImage image) {
         touched.addAll();
         newest = image;
         notifyAll();

@@ -1,6 +1,9 @@
 package io.muster.client.follow;
 
 import io.muster.client.feed.FeedListener;
+import io.muster.members.LiveMember;
+import io.muster.members.Membership;
+import io.muster.members.MembershipChange;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.routes.RouteSource;
@@ -11,13 +14,17 @@ import io.muster.task.Waits;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** The newest routes that a feed has brought, for everybody in this process who asks or watches. Thread-safe. */
 public final class RouteBoard implements FeedListener, RouteSource, AutoCloseable {
-    private final Set<ListenerThread> watches = new LinkedHashSet<>();
+    private final Set<ImageWatch> watches = new LinkedHashSet<>();
     private volatile MetadataImage image = MetadataImage.EMPTY;
     private volatile boolean closed;
 
@@ -109,8 +116,35 @@ public final class RouteBoard implements FeedListener, RouteSource, AutoCloseabl
     }
 
     @Override
-    public synchronized RoutesWatch watch(RoutesListener listener) {
-        ListenerThread watch = new ListenerThread(listener, this::forget);
+    public RoutesWatch watch(RoutesListener listener) {
+        return add(new ListenerThread(listener, this::forget));
+    }
+
+    /**
+     * @param routes the newest ones, which may be ahead of this board
+     * @param isBehind true while this board may lack changes
+     */
+    public Membership membership(Supplier<Routes> routes, BooleanSupplier isBehind) {
+        return new Membership() {
+            @Override
+            public List<LiveMember> members() {
+                return MemberEvents.membersOf(((ImageRoutes) routes.get()).image());
+            }
+
+            @Override
+            public boolean isStale() {
+                return closed || image.nextOffset() == 0 || isBehind.getAsBoolean();
+            }
+
+            @Override
+            public RoutesWatch watch(Consumer<MembershipChange> listener) {
+                return add(new MemberWatch(
+                        Objects.requireNonNull(listener, "the listener"), this::isStale, RouteBoard.this::forget));
+            }
+        };
+    }
+
+    private synchronized RoutesWatch add(ImageWatch watch) {
         if (!closed) {
             watches.add(watch);
             if (image.nextOffset() > 0) {
@@ -121,19 +155,19 @@ public final class RouteBoard implements FeedListener, RouteSource, AutoCloseabl
         return watch;
     }
 
-    private synchronized void forget(ListenerThread watch) {
+    private synchronized void forget(ImageWatch watch) {
         watches.remove(watch);
     }
 
     /** Ends all watches and waits. The routes stay as they are. */
     @Override
     public void close() {
-        List<ListenerThread> open;
+        List<ImageWatch> open;
         synchronized (this) {
             closed = true;
             signal();
             open = List.copyOf(watches);
         }
-        open.forEach(ListenerThread::close);
+        open.forEach(ImageWatch::close);
     }
 }

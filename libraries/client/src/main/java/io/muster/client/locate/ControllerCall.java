@@ -125,6 +125,7 @@ public final class ControllerCall {
                         .withInterceptors(watch, new SilenceWatch(cluster, target))
                         .withDeadlineAfter(Math.max(1, leftMs()), TimeUnit.MILLISECONDS));
                 cluster.confirm(target);
+                cluster.followVoters(target);
                 return reply;
             } catch (StatusRuntimeException e) {
                 inDoubt = CallFailure.settles(e) ? false : inDoubt || (watch.isSent() && CallFailure.leavesDoubt(e));

@@ -4,17 +4,18 @@ import io.muster.task.ExponentialBackoff;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Decides which endpoint to try next, and when. Each round tries every bootstrap server once. If a node names the
+ * Decides which endpoint to try next, and when. Each round tries every known voter once. If a node names the
  * controller's address, that address is tried immediately. After a round without success there is a pause, which grows
  * each time. Not thread-safe.
  */
 public final class ControllerFinder {
     private static final long FIRST_PAUSE_NS = 50_000_000L;
 
-    private final List<String> bootstrap;
+    private final Supplier<List<String>> voters;
     private final RandomGenerator random;
     private final Set<String> triedThisRound = new HashSet<>();
     private int next;
@@ -22,10 +23,10 @@ public final class ControllerFinder {
     private int failedRounds;
     private long notBeforeNs = Long.MIN_VALUE;
 
-    /** @param first index in {@code bootstrap} to begin at, so that not all nodes begin with the same server */
-    public ControllerFinder(List<String> bootstrap, int first, RandomGenerator random) {
-        this.bootstrap = bootstrap;
-        this.next = Math.floorMod(first, bootstrap.size());
+    /** @param first index in {@code voters} to begin at, so that not all nodes begin with the same one */
+    public ControllerFinder(Supplier<List<String>> voters, int first, RandomGenerator random) {
+        this.voters = voters;
+        this.next = Math.floorMod(first, voters.get().size());
         this.random = random;
     }
 
@@ -38,15 +39,17 @@ public final class ControllerFinder {
     public String take() {
         String endpoint = hint;
         hint = "";
-        for (int i = 0; endpoint.isEmpty() && i < bootstrap.size(); i++) {
-            String candidate = bootstrap.get(next);
-            next = (next + 1) % bootstrap.size();
+        List<String> all = voters.get();
+        next %= all.size();
+        for (int i = 0; endpoint.isEmpty() && i < all.size(); i++) {
+            String candidate = all.get(next);
+            next = (next + 1) % all.size();
             if (!triedThisRound.contains(candidate)) {
                 endpoint = candidate;
             }
         }
         if (endpoint.isEmpty()) {
-            endpoint = bootstrap.get(next);
+            endpoint = all.get(next);
         }
         triedThisRound.add(endpoint);
         return endpoint;
@@ -70,7 +73,7 @@ public final class ControllerFinder {
      * @param longestPauseNs the longest pause between rounds
      */
     public void failed(long nowNs, long longestPauseNs) {
-        if (!hint.isEmpty() || !triedThisRound.containsAll(bootstrap)) {
+        if (!hint.isEmpty() || !triedThisRound.containsAll(voters.get())) {
             notBeforeNs = nowNs;
             return;
         }

@@ -8,23 +8,35 @@ import io.muster.net.AddressPrefetch;
 import io.muster.net.HostLookup;
 import io.muster.net.HostPort;
 import io.muster.rpc.v1.DescribeNodeReply;
+import io.muster.rpc.v1.DescribeNodeRequest;
+import io.muster.rpc.v1.NodeServiceGrpc;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client knows about a cluster, shared by all its calls: the bootstrap nodes and the last known controller.
+ * What a client knows about a cluster, shared by all its calls: the bootstrap nodes, the voters and the last known controller.
  * Thread-safe.
  */
 public final class KnownCluster implements AutoCloseable {
     private static final int RECENT_MAX = 8;
+    private static final long VOTERS_AGE_NS_MAX = TimeUnit.SECONDS.toNanos(2);
 
     final List<HostPort> bootstrap;
     final OpenChannels channels;
     private final AddressPrefetch prefetch;
+    private final VoterView voters;
+    /** False in a node, which follows the voters itself. */
+    private final boolean followsVoters;
+
+    private final AtomicLong votersAskedNs = new AtomicLong(System.nanoTime());
     /** The nodes that have answered as the controller, the latest first. */
     private volatile List<HostPort> recent = List.of();
 
@@ -50,10 +62,23 @@ public final class KnownCluster implements AutoCloseable {
      * @param channels the connections to the nodes
      */
     public KnownCluster(List<HostPort> bootstrap, Channels channels) {
-        if (bootstrap.isEmpty()) {
+        this(new VoterView(bootstrap.stream().map(HostPort::toString).toList()), true, channels);
+    }
+
+    /** The cluster of this process's node. */
+    public static KnownCluster ofNode(String clusterId, VoterView voters, Channels channels) {
+        KnownCluster cluster = new KnownCluster(voters, false, channels);
+        cluster.clusterId = clusterId;
+        return cluster;
+    }
+
+    private KnownCluster(VoterView voters, boolean followsVoters, Channels channels) {
+        if (voters.configured().isEmpty()) {
             throw new IllegalArgumentException("no node address given");
         }
-        this.bootstrap = List.copyOf(bootstrap);
+        this.voters = voters;
+        this.followsVoters = followsVoters;
+        this.bootstrap = voters.configured().stream().map(HostPort::parse).toList();
         this.channels = new OpenChannels(channels);
         this.prefetch = new AddressPrefetch(this::nodes);
     }
@@ -99,7 +124,45 @@ public final class KnownCluster implements AutoCloseable {
 
     /** All known nodes, in the order in which to ask them. */
     public List<HostPort> nodes() {
-        return Stream.concat(bootstrap.stream(), recent.stream()).distinct().toList();
+        Stream<HostPort> known = voters.endpoints().stream().flatMap(voter -> HostPort.tryParse(voter).stream());
+        return Stream.of(bootstrap.stream(), recent.stream(), known)
+                .flatMap(nodes -> nodes)
+                .distinct()
+                .toList();
+    }
+
+    public VoterView voters() {
+        return voters;
+    }
+
+    /** The controller has answered a call. Asks it for the voters in the background, unless that was done just now. */
+    void followVoters(HostPort node) {
+        long askedNs = votersAskedNs.get();
+        long nowNs = System.nanoTime();
+        if (followsVoters && nowNs - askedNs > VOTERS_AGE_NS_MAX && votersAskedNs.compareAndSet(askedNs, nowNs)) {
+            try {
+                var reply = NodeServiceGrpc.newFutureStub(channels.to(node))
+                        .withDeadlineAfter(ControllerSearch.DESCRIBE_MS, TimeUnit.MILLISECONDS)
+                        .describeNode(DescribeNodeRequest.getDefaultInstance());
+                reply.addListener(
+                        () -> {
+                            if (reply.state() == Future.State.SUCCESS) {
+                                noteVoters(reply.resultNow());
+                            }
+                        },
+                        Runnable::run);
+            } catch (RejectedExecutionException e) {
+                // The client has been closed since the call.
+            }
+        }
+    }
+
+    private void noteVoters(DescribeNodeReply node) {
+        if (followsVoters
+                && node.getControllerId() == node.getNodeId()
+                && node.getClusterId().equals(clusterId)) {
+            voters.name(node.getVoterListenersMap().values());
+        }
     }
 
     /** Records that {@code node} has answered as the controller. */
@@ -132,6 +195,7 @@ public final class KnownCluster implements AutoCloseable {
         seenOffset = offset;
         seenLogId = node.getLogId();
         seenNs = System.nanoTime();
+        noteVoters(node);
         return true;
     }
 

@@ -36,6 +36,9 @@ public final class BrokerHealth {
 
     /** For example "FENCED" or "UNFENCED, silent". It is "UNFENCED" only if the broker is up. */
     public static String state(BrokerInfo broker) {
+        if (broker.getStopped()) {
+            return broker.getObserved().getDeparted() ? "STOPPED, departed" : "STOPPED";
+        }
         if (broker.getObserved().getSilent()) {
             return broker.getState() + ", silent";
         }

@@ -162,9 +162,20 @@ public final class Findings {
             BrokerInfo first = fenced.get(0);
             String sentence = fenced.size() == 1
                     ? "Broker " + first.getId() + " is "
-                            + first.getState().name().toLowerCase(Locale.ROOT) + ": " + first.getReason()
-                    : named("Broker", fenced.stream().map(BrokerInfo::getId).toList()) + " are fenced or stopping.";
-            add(WARNING, sentence, "muster history --broker " + first.getId(), "MusterBrokersFenced");
+                            + (first.getStopped()
+                                    ? "stopped"
+                                    : first.getState().name().toLowerCase(Locale.ROOT)) + ": " + first.getReason()
+                    : named("Broker", fenced.stream().map(BrokerInfo::getId).toList())
+                            + (fenced.stream().allMatch(BrokerInfo::getStopped)
+                                    ? " are stopped."
+                                    : " are fenced or stopping.");
+            String ofVoter = first.getVoter()
+                            && first.getStopped()
+                            && !cluster.getSilentVotersList().contains(first.getId())
+                    ? " If node " + first.getId() + " is to stay a voter only, run 'muster brokers remove "
+                            + first.getId() + "'."
+                    : "";
+            add(WARNING, sentence + ofVoter, "muster history --broker " + first.getId(), "MusterBrokersFenced");
         }
     }
 

@@ -118,6 +118,13 @@ final class ObservedFindings {
                                 broker.getVitals().getDataTotalBytes()),
                         "reported less than 10 % free space in the data directory.",
                         "MusterDiskFull"),
+                ofVitals(
+                        cluster,
+                        WARNING,
+                        BrokerVitals::getFeedProblem,
+                        "cut off from the metadata",
+                        "MusterBrokersFenced"),
+                ofVitals(cluster, HEALTHY, BrokerVitals::getOutdatedConfig, "configured with former voters", ""),
                 unhandled(cluster),
                 neverServed(cluster),
                 closedGates(cluster),
@@ -268,12 +275,38 @@ final class ObservedFindings {
 
     private static Optional<Finding> weakResource(
             ClusterStatus cluster, Finding.Severity level, Function<BrokerVitals, String> problem) {
-        Function<BrokerInfo, String> ofBroker =
-                broker -> problem.apply(broker.getObserved().getVitals());
-        List<BrokerInfo> brokers = cluster.getBrokersList().stream()
-                .filter(broker -> !ofBroker.apply(broker).isEmpty())
+        return failingCallbacks(
+                level,
+                withProblem(cluster, problem),
+                (first, all) ->
+                        "On " + all + ", " + problem.apply(first.getObserved().getVitals()) + ".");
+    }
+
+    /** @param problem a broker's own words; empty if it is not in this state */
+    private static Optional<Finding> ofVitals(
+            ClusterStatus cluster,
+            Finding.Severity level,
+            Function<BrokerVitals, String> problem,
+            String state,
+            String runbook) {
+        List<BrokerInfo> brokers = withProblem(cluster, problem);
+        List<Integer> ids = brokers.stream().map(BrokerInfo::getId).toList();
+        return brokers.stream()
+                .findFirst()
+                .map(first -> finding(
+                        level,
+                        Findings.named("Broker", ids) + (ids.size() == 1 ? " is " : " are ") + state
+                                + (ids.size() == 1 ? ": " : ". Broker " + first.getId() + " says: ")
+                                + problem.apply(first.getObserved().getVitals()) + ".",
+                        "muster brokers describe " + first.getId(),
+                        runbook));
+    }
+
+    private static List<BrokerInfo> withProblem(ClusterStatus cluster, Function<BrokerVitals, String> problem) {
+        return cluster.getBrokersList().stream()
+                .filter(broker ->
+                        !problem.apply(broker.getObserved().getVitals()).isEmpty())
                 .toList();
-        return failingCallbacks(level, brokers, (first, all) -> "On " + all + ", " + ofBroker.apply(first) + ".");
     }
 
     private static Optional<Finding> giveUps(ClusterStatus cluster) {

@@ -3,6 +3,7 @@ package io.muster.metadata.image.broker;
 import io.muster.log.v1.BrokerRemovedRecord;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id the node id
  * @param epoch its last epoch
- * @param directories the storage directories of all brokers of this id that were removed, the last one first; they stay refused
+ * @param directories the storage directories of all brokers of this id that were removed, the last one first; they stay refused, unless one is a voter's
  * @param removedMs when the last one was removed, milliseconds since 1970
  * @param idIsFree whether another storage directory may use the id
  */
@@ -45,6 +46,12 @@ public record RemovedBroker(int id, long epoch, List<String> directories, long r
                 record.getIdIsFree());
     }
 
+    /** True if this directory has joined again, as the one of {@code current}. */
+    public boolean wasReadmitted(Optional<Broker> current, String directoryId) {
+        return current.filter(broker -> broker.directoryId().equals(directoryId))
+                .isPresent();
+    }
+
     public RemovedBroker withFreeId() {
         return new RemovedBroker(id, epoch, directories, removedMs, true);
     }
@@ -62,7 +69,8 @@ public record RemovedBroker(int id, long epoch, List<String> directories, long r
     /** What an operator is told about a voter whose broker was removed. */
     public static String voterNotice(int id) {
         return "Broker " + id + " was removed from this cluster, and node " + id
-                + " continues as a voter only. Keep its log.dir, and set process.roles=controller. To remove the node, run "
+                + " continues as a voter only. Keep its log.dir, and set process.roles=controller. To make it a broker again, run 'muster brokers free-id "
+                + id + "' and restart it. To remove the node, run "
                 + "'muster quorum remove-voter " + id
                 + "' first.";
     }

@@ -123,7 +123,7 @@ class ClusterSimulationTest {
                 .as("every invariant was checked")
                 .containsExactly(
                         1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 26, 27,
-                        28);
+                        28, 29);
         assertThat(summary.data().keySet()).as("the runs had data to lose").contains(DataEvent.values());
     }
 

@@ -165,4 +165,9 @@ public interface PlantedBugs extends QuorumBugs, WorkBugs {
     default Evidence evidence(Evidence observed) {
         return observed;
     }
+
+    /** A broker dials only the voters of its config. */
+    default boolean keepsFixedList() {
+        return false;
+    }
 }

@@ -5,6 +5,7 @@ import io.muster.agent.core.base.AgentSettings;
 import io.muster.agent.core.base.AgentSettingsBuilder;
 import io.muster.agent.core.base.LogMemory;
 import io.muster.agent.core.base.UnfinishedLead;
+import io.muster.client.locate.VoterView;
 import io.muster.config.BrokerKeys;
 import io.muster.config.Settings;
 import io.muster.controller.placement.rules.RecentFailures;
@@ -100,8 +101,10 @@ public final class SimCluster {
                 checkpoints,
                 checks.invariants(),
                 bugs);
+
         Consumer<Applied> observer = applied -> {
             features.accepted(applied, shape.combined());
+            checks.members().committed(applied);
             shared.decisions().checkAllocation(applied, checks.invariants());
             work.data().accepted(applied, shared.decisions().committed(applied));
         };
@@ -488,6 +491,23 @@ public final class SimCluster {
         return AddressBook.nameOf(node) + ":" + PORT;
     }
 
+    /** A broker of the first start may list only the first voter. Later ones get the current list, as the manual advises. */
+    private VoterView votersOf(SimNode node) {
+        List<String> all = nodes.ids().stream().map(SimCluster::endpointOf).toList();
+        boolean isOutdated = features().has(SimFeature.OUTDATED_LISTS)
+                && !nodes.ids().contains(node.id())
+                && (world.queue().nowNs() == 0 || !node.knownVoters.isEmpty());
+        VoterView view = new VoterView(isOutdated ? all.subList(0, 1) : all);
+        if (isOutdated) {
+            view.recall(node.knownVoters);
+            view.onChange(() -> {
+                node.knownVoters = view.named();
+                features().useIf(view.named().size() > 1, SimFeature.OUTDATED_LISTS);
+            });
+        }
+        return view;
+    }
+
     private AgentSettingsBuilder agentSettings(SimNode node) {
         SimMachine machine = node.machine();
         Settings configured = bugs.agentSettings(settings.broker(node.brokerId, node.version(), features()));
@@ -498,8 +518,7 @@ public final class SimCluster {
                         machine.disk().id())
                 .startNumber(machine.disk().starts())
                 .advertised(AddressBook.nameOf(machine.advertised()), PORT)
-                .bootstrapServers(
-                        nodes.ids().stream().map(SimCluster::endpointOf).toList())
+                .voters(votersOf(node))
                 .replicaLimit(node.replicaLimit())
                 .workload(settings.workload(node.brokerId, node.version(), features()))
                 .logMemory(

@@ -1,18 +1,19 @@
 package io.muster.testkit.sim.node;
 
 import io.muster.controller.session.ControllerWatchers;
+import io.muster.rpc.v1.ControllerNotice;
 import io.muster.rpc.v1.WatchControllerRequest;
 import io.muster.testkit.sim.world.Channel;
 import io.muster.testkit.sim.world.ConnectionEnd;
 import io.muster.testkit.sim.world.SimNetwork;
 import io.muster.testkit.sim.world.SimProcess;
-import java.util.function.LongConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a broker's watch of one voter open, as the gRPC client and service do.
  *
- * @param onController gets the epoch when that voter says that it is the controller
+ * @param onNotice gets what that voter says
  */
 record SimControllerWatch(
         SimNetwork network,
@@ -21,7 +22,7 @@ record SimControllerWatch(
         SimProcess process,
         int voterId,
         WatchControllerRequest request,
-        LongConsumer onController) {
+        Consumer<ControllerNotice> onNotice) {
     private static final long RETRY_NS = 1_000_000_000;
 
     void open() {
@@ -53,11 +54,7 @@ record SimControllerWatch(
                     .open(
                             request,
                             bugs.path(channel.isProxied()),
-                            notice -> channel.down(() -> {
-                                if (notice.getControllerEpoch() > 0) {
-                                    onController.accept(notice.getControllerEpoch());
-                                }
-                            })));
+                            notice -> channel.down(() -> onNotice.accept(notice))));
         }
 
         private void closed(ConnectionEnd how) {

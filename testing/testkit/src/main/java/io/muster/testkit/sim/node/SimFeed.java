@@ -2,6 +2,7 @@ package io.muster.testkit.sim.node;
 
 import io.muster.client.feed.FeedFollower;
 import io.muster.client.feed.FeedListener;
+import io.muster.client.locate.VoterView;
 import io.muster.log.v1.Excerpt;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.InvariantViolation;
@@ -24,6 +25,7 @@ final class SimFeed implements FeedListener {
     private final Shared shared;
     private final SimNetwork network;
     private final Voters voters;
+    private final VoterView view;
     private final SimProcess process;
     private final int brokerId;
     private final SplittableRandom random;
@@ -38,6 +40,7 @@ final class SimFeed implements FeedListener {
     SimFeed(
             Shared shared,
             Voters voters,
+            VoterView view,
             SimProcess process,
             int brokerId,
             SplittableRandom random,
@@ -45,6 +48,7 @@ final class SimFeed implements FeedListener {
         this.shared = shared;
         this.network = shared.world().network();
         this.voters = voters;
+        this.view = view;
         this.process = process;
         this.brokerId = brokerId;
         this.random = random;
@@ -59,16 +63,22 @@ final class SimFeed implements FeedListener {
     }
 
     void switchTo(int voter) {
-        int index = voters.ids().indexOf(voter);
-        if (index >= 0 && index != target % voters.ids().size()) {
+        List<Integer> known = known();
+        int index = known.indexOf(voter);
+        if (index >= 0 && index != target % known.size()) {
             target = index;
             open("the session is relayed");
         }
     }
 
+    private List<Integer> known() {
+        return view.endpoints().stream().map(SimCluster::nodeOf).toList();
+    }
+
     void open(String because) {
         long mine = ++generation;
-        int node = voters.ids().get(target % voters.ids().size());
+        List<Integer> known = known();
+        int node = known.get(target % known.size());
         SimVoter voter = voters.running(node);
         // A real client rejects the first reply from another log, and tries the next voter.
         boolean isOtherLog = followedLog >= 0 && followedLog != voters.logNumber();

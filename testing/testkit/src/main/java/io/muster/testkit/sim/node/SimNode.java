@@ -4,6 +4,7 @@ import io.muster.agent.core.base.UnfinishedLead;
 import io.muster.config.Settings;
 import io.muster.testkit.sim.world.SimMachine;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +29,9 @@ public final class SimNode {
 
     @Nullable
     SimBroker broker;
+
+    /** What its last process has stored; empty before the first. */
+    List<String> knownVoters = List.of();
 
     private int replicaLimit;
     private String version = "";

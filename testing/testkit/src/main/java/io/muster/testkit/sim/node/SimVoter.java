@@ -17,6 +17,7 @@ import io.muster.metadata.log.Leadership;
 import io.muster.metadata.log.LogListener;
 import io.muster.metadata.log.memory.InMemoryMetadataLog;
 import io.muster.rpc.v1.ClusterStatus;
+import io.muster.rpc.v1.ControllerNotice;
 import io.muster.testkit.invariant.InvariantBroken;
 import io.muster.testkit.invariant.Invariants;
 import io.muster.testkit.sim.quorum.SimQuorum;
@@ -33,6 +34,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 
 /**
  * The controller part of one process: the real controller unit with an in-memory log. Its event loop has a separate
@@ -108,6 +110,8 @@ public final class SimVoter implements LogListener {
                 (reason, cause) -> {
                     throw new InvariantBroken(2, "voter " + id() + " ends itself, " + reason);
                 });
+        unit.describeVotersBy(() -> ControllerNotice.newBuilder()
+                .putAllVoters(voters.ids().stream().collect(Collectors.toMap(id -> id, SimCluster::endpointOf))));
         this.renewalGate = new RenewalGate(unit.promises(), nanoClock.getAsLong());
         this.leaseRequests = new Arrivals(world.queue());
         this.reports = new Arrivals(world.queue());

@@ -2,6 +2,7 @@ package io.muster.testkit.sim.node;
 
 import io.muster.metadata.log.memory.Slot;
 import io.muster.testkit.invariant.Invariants;
+import io.muster.testkit.invariant.MemberOracle;
 import io.muster.testkit.sim.quorum.QuorumListener;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,12 +22,17 @@ public final class StepChecks implements QuorumListener {
     private record Look(int everySteps, Runnable look) {}
 
     private final Invariants invariants = new Invariants(WHOLE_EVERY);
+    private final MemberOracle members = new MemberOracle(invariants);
     private final List<Look> looks = new ArrayList<>();
     private long steps;
     private @Nullable Throwable broken;
 
     public Invariants invariants() {
         return invariants;
+    }
+
+    MemberOracle members() {
+        return members;
     }
 
     /** Adds a check after the existing ones. */

@@ -89,7 +89,8 @@ public record Mix(
                         SimFeature.CHECKPOINTS,
                         SimFeature.OPTIONAL_SINGLETONS,
                         SimFeature.TRUSTED_PROOF_OF_DEATH,
-                        SimFeature.ELECTIONS)),
+                        SimFeature.ELECTIONS,
+                        SimFeature.OUTDATED_LISTS)),
                 0.55,
                 random);
         features.removeAll(INCIDENTAL);
@@ -153,6 +154,9 @@ public record Mix(
         }
         if (random.nextBoolean()) {
             faults.add(FaultKind.QUORUM_GAP);
+        }
+        if (random.nextBoolean()) {
+            features.add(SimFeature.OUTDATED_LISTS);
         }
         return of(features, faults, commands).endingWith(incidents);
     }

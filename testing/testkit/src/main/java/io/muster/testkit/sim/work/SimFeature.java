@@ -63,5 +63,7 @@ public enum SimFeature {
     /** A leased partition that moves at once on proof of death was granted. */
     TRUSTED_PROOF_OF_DEATH,
     /** A broker was granted an election that it had entered. */
-    ELECTIONS
+    ELECTIONS,
+    /** A broker whose config names only the first voter has learned of another. */
+    OUTDATED_LISTS
 }
