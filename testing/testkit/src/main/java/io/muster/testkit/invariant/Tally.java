@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /** Counts the checks of each invariant and keeps the first violation. Not thread-safe. */
 final class Tally {
     /** The highest number of an invariant. */
-    static final int LAST = 28;
+    static final int LAST = 29;
 
     private final long[] checks = new long[LAST + 1];
     private @Nullable InvariantBroken first;
