@@ -49,7 +49,10 @@ abstract class Application {
         return false;
     }
 
-    boolean isServed() {
+    /** The resource of an election or a singleton cannot, while members have its code. */
+ boolean canBeDeleted() { return !isElection(); }
+
+ boolean isServed() {
         return ledger.owners().size() >= spec.partitions();
     }
 

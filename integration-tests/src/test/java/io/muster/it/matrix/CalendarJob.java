@@ -49,8 +49,9 @@ final class CalendarJob extends Application {
         });
     }
 
-    @Override
-    long lostWrites() {
+    @Override boolean canBeDeleted() { return false; }
+
+ @Override long lostWrites() {
         return super.lostWrites() + (ticks.isEmpty() ? 0 : ticks.last() - ticks.first() + 1 - ticks.size());
     }
 }

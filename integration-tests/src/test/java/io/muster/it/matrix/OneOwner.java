@@ -72,7 +72,7 @@ final class OneOwner {
 
     static void recreate(Cluster cluster) {
         List<Application> rows =
-                cluster.applications.stream().filter(row -> !row.isElection()).toList();
+                cluster.applications.stream().filter(Application::canBeDeleted).toList();
         for (Application row : rows) {
             Map<Integer, Ownership> before = row.ledger.owners();
             cluster.admin.deleteResource(row.name);

@@ -29,7 +29,7 @@ final class ReplicatedLog extends Application {
     ReplicatedLog(Event event) {
         super(
                 "replicated-log",
-                event == Event.LEAVE || event == Event.DRAIN
+                event == Event.LEAVE || event == Event.DRAIN || event == Event.CANCELLED_DRAIN
                         ? ResourceSpec.of(4, 2).replicated(1)
                         : ResourceSpec.of(4, 3).replicated(2));
     }
