@@ -45,6 +45,8 @@ import org.jspecify.annotations.Nullable;
 /** The nodes of one run. Starts and stops them, and advances time. Not thread-safe. */
 public final class SimCluster {
     private static final long MS = 1_000_000;
+    /** The first nodes start within this time. */
+    private static final long START_NS = 500 * MS;
     private static final int PORT = 9000;
     private static final long ADMISSION_ROUND_NS = 200 * MS;
 
@@ -135,7 +137,7 @@ public final class SimCluster {
         checks.every(32, this::checkDeadlines);
         world.queue().after(0, new ElectionWatch(this)::check);
         checks.every(4096, checks.invariants()::checkAll);
-        nodes.all().forEach(n -> world.queue().after(random.nextLong(500 * MS), () -> start(n.id())));
+        nodes.all().forEach(n -> world.queue().after(random.nextLong(START_NS), () -> start(n.id())));
     }
 
     /** Adds a machine. No process runs on it yet. */
@@ -496,7 +498,7 @@ public final class SimCluster {
         List<String> all = nodes.ids().stream().map(SimCluster::endpointOf).toList();
         boolean isOutdated = features().has(SimFeature.OUTDATED_LISTS)
                 && !nodes.ids().contains(node.id())
-                && (world.queue().nowNs() == 0 || !node.knownVoters.isEmpty());
+                && (world.queue().nowNs() <= START_NS || !node.knownVoters.isEmpty());
         VoterView view = new VoterView(isOutdated ? all.subList(0, 1) : all);
         if (isOutdated) {
             view.recall(node.knownVoters);
