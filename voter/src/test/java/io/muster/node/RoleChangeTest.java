@@ -28,11 +28,11 @@ class RoleChangeTest {
 
     @Test
     void aDecommissionedVoterIsABrokerAgainAtAStartAfterFreeId(@TempDir Path dir) throws Exception {
-        try (LocalCluster cluster = new LocalCluster(dir, 1, 1)) {
+        try (LocalCluster cluster = new LocalCluster(dir, 3, 0)) {
             cluster.start(1);
-            cluster.start(2);
+            cluster.start(2); cluster.start(3);
             MusterNode voter = cluster.node(1);
-            assertThat(voter.awaitBrokers(2, SOON)).isTrue();
+            assertThat(voter.awaitBrokers(3, SOON)).isTrue();
             Answers.await(cluster.admin()
                     .startOperation(StartOperationRequest.newBuilder()
                             .setKind(OperationKind.DECOMMISSION)

@@ -31,11 +31,12 @@ class OutdatedListSimulationTest {
         cluster.runFor(10 * SECOND);
 
         cluster.kill(1);
-        cluster.kill(BROKER);
-        cluster.start(BROKER);
         cluster.runFor(20 * SECOND);
+ assertThat(hasLease(cluster)).isNotEqualTo(isFixed);
 
-        assertThat(Objects.requireNonNull(cluster.node(BROKER).broker()).core().hasLease())
-                .isNotEqualTo(isFixed);
+ cluster.kill(BROKER); cluster.start(BROKER); cluster.runFor(20 * SECOND);
+ assertThat(isFixed || hasLease(cluster)).as("after a restart").isTrue();
     }
+
+private static boolean hasLease(SimCluster cluster) { return Objects.requireNonNull(cluster.node(BROKER).broker()).core().hasLease(); }
 }
