@@ -219,6 +219,21 @@ class NamedClusterTest implements Workload {
     }
 
     @Test
+    void aNewVoterThatListsOnlyItselfIsRefused() throws Exception {
+        Muster first = join(node(1, 2));
+        join(node(2, 2));
+        assertThat(first.awaitUnfenced(SOON)).isTrue();
+        Muster third = join(node(3, 0)
+                .set("controller.quorum.voters", "3@127.0.0.1:" + ports.port(NodeKeys.LISTENER_PORT_DISTANCE + 3))
+                .set("controller.quorum.bootstrap.servers", "127.0.0.1:" + ports.port(1) + ",127.0.0.1:" + ports.port(2)));
+        assertThat(third.awaitUnfenced(SOON)).isTrue();
+        await().atMost(SOON).until(() -> describe(3).getAwaitsAddition());
+
+        assertThatThrownBy(() -> Answers.await(first.admin().changeVoters(ChangeVotersRequest.newBuilder().setAdd(3).build())))
+                .hasMessageContainingAll("Voter 3 lists only itself");
+    }
+
+    @Test
     void aWipedFounderDoesNotStartASecondQuorum() throws Exception {
         String second = "127.0.0.1:" + ports.port(2);
         Muster founder = join(node(1, 1).set("controller.quorum.bootstrap.servers", second));
@@ -228,9 +243,11 @@ class NamedClusterTest implements Workload {
                 .set("quorum.listener", "127.0.0.1:" + ports.port(NodeKeys.LISTENER_PORT_DISTANCE + 2))
                 .set("controller.quorum.bootstrap.servers", "127.0.0.1:" + ports.port(1)));
         assertThat(added.awaitUnfenced(SOON)).isTrue();
-        Answers.await(founder.admin()
-                .changeVoters(ChangeVotersRequest.newBuilder().setAdd(2).build()));
-        founder.kill();
+        founder.close();
+        Muster listing = join(node(1, 2));
+        assertThat(listing.awaitUnfenced(SOON)).isTrue();
+        Answers.await(listing.admin().changeVoters(ChangeVotersRequest.newBuilder().setAdd(2).build()));
+        listing.kill();
         FileTree.delete(dir.resolve("1"));
 
         Muster wiped = join(node(1, 1).set("controller.quorum.bootstrap.servers", second));

@@ -1,5 +1,7 @@
 package io.muster.node;
 
+import java.util.HashMap;
+import java.util.stream.Stream;
 import io.muster.client.locate.NodeQuestions;
 import io.muster.client.locate.VoterView;
 import io.muster.logging.SafeLogger;
@@ -43,6 +45,7 @@ final class ConfigDriftMonitor implements AutoCloseable {
     private final Alarm asking =
             SharedThreads.blockingAlarm("the comparison of settings with other nodes", this::round);
     private volatile boolean isStarted;
+    private final Map<HostPort, String> advertised = new HashMap<>();
     private int rounds;
     private boolean isSettled;
     private volatile List<String> own = List.of();
@@ -131,7 +134,7 @@ final class ConfigDriftMonitor implements AutoCloseable {
             questions.ask(server, ASK_TIMEOUT_MS).ifPresent(reply -> answers.put(server, reply));
         }
         List<String> told = new ArrayList<>();
-        answers.values().stream()
+        Stream.concat(answers.values().stream(), unlistedVoters(answers))
                 .filter(node -> node.getNodeId() != config.nodeId())
                 .forEach(node -> node.getDifferencesList()
                         .forEach(sentence -> told.add("Node " + node.getNodeId() + ": " + OneLine.of(sentence))));
@@ -139,13 +142,25 @@ final class ConfigDriftMonitor implements AutoCloseable {
         MetadataImage newest = image.get();
         conflictingLogs = comparison.conflictingLogs(newest, logVoters.get(), answers);
         List<String> differences = new ArrayList<>(comparison.differences(newest, logVoters.get(), answers));
-        Optional<String> outdated = comparison.outdatedList(voters.named(), logVoters.get(), answers);
+        answers.forEach((server, node) -> advertised.put(server, node.getAdvertisedListener()));
+        Optional<String> outdated = comparison.outdatedList(voters.named(), logVoters.get(), answers, advertised);
         onOutdated.accept(outdated.orElse(""));
         outdated.ifPresent(
                 problem -> differences.add("The config of node " + config.nodeId() + " is outdated: " + problem + "."));
         tell(differences);
         tellOverruled(Set.copyOf(comparison.overruled(newest)));
         return answers.keySet().containsAll(config.bootstrapServers());
+    }
+
+    /** The voters that were added since the config was written. A voter relays their differences too. */
+    private Stream<DescribeNodeReply> unlistedVoters(Map<HostPort, DescribeNodeReply> answers) {
+        return voters.named().stream()
+                .filter(listener -> config.isController()
+                        && !voters.configured().contains(listener)
+                        && answers.values().stream().noneMatch(node -> node.getAdvertisedListener().equals(listener)))
+                .flatMap(listener -> HostPort.tryParse(listener).stream())
+                .flatMap(address -> questions.ask(address, ASK_TIMEOUT_MS).stream())
+                .filter(node -> node.getClusterId().equals(image.get().clusterId()));
     }
 
     private void tell(List<String> now) {

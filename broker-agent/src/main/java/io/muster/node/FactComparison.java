@@ -1,5 +1,6 @@
 package io.muster.node;
 
+import java.util.concurrent.ConcurrentHashMap;
 import io.muster.client.locate.ConflictingLogs;
 import io.muster.client.locate.NodeSurvey;
 import io.muster.config.BrokerKeys;
@@ -125,13 +126,15 @@ record FactComparison(NodeConfig config, StorageIdentity identity, String incarn
      * Why the config would not lead this node to its cluster from a blank disk, and the line to use.
      *
      * @param voters the listeners of the current voters; empty if they are not known
+     * @param advertised the listener that each configured address advertised last
      */
     Optional<String> outdatedList(
-            List<String> voters, List<String> logVoters, Map<HostPort, DescribeNodeReply> answers) {
-        // A configured address may be an alias or a load balancer, so its answer counts too.
+            List<String> voters, List<String> logVoters, Map<HostPort, DescribeNodeReply> answers, Map<HostPort, String> advertised) {
+        // A configured address may be an alias or a load balancer, so its answer counts too, or else its last one.
         boolean namesVoter = config.otherServers().stream()
                 .anyMatch(server -> voters.contains(server.toString())
-                        || (answers.containsKey(server) && answers.get(server).getControllerId() >= 0));
+                        || voters.contains(advertised.getOrDefault(server, ""))
+                        || (answers.containsKey(server) && isOfCluster(answers.get(server)) && answers.get(server).getControllerId() >= 0));
         boolean listsVoter =
                 config.voters().stream().anyMatch(voter -> voter.id() != config.nodeId() && isNamed(voter, logVoters));
         boolean hasOthers = config.isController() ? logVoters.size() > 1 : !voters.isEmpty();
@@ -145,6 +148,10 @@ record FactComparison(NodeConfig config, StorageIdentity identity, String incarn
                                                 config.derivedListenerOf(voter).isPresent())
                         ? "controller.quorum.voters=" + String.join(",", logVoters)
                         : "controller.quorum.bootstrap.servers=" + String.join(",", voters)));
+    }
+
+    private boolean isOfCluster(DescribeNodeReply node) {
+        return node.getClusterId().equals(identity.clusterId());
     }
 
     /** The log ids of this node's voter and of the running voters that answered, by listener, if they differ; otherwise empty. */

@@ -1,5 +1,7 @@
 package io.muster.node;
 
+import java.nio.file.Files;
+import java.io.IOException;
 import io.muster.client.locate.NodeQuestions;
 import io.muster.client.locate.VoterView;
 import io.muster.error.MusterException;
@@ -55,11 +57,15 @@ final class StoredVoters implements AutoCloseable {
         this.questions = questions;
         this.image = image;
         this.knowsController = knowsController;
-        this.stored = StoredVoterList.read(storage)
-                .filter(list ->
-                        list.configured().equals(view.configured()) && list.generation() == storage.newestGeneration())
-                .orElse(null);
+        this.stored = StoredVoterList.read(storage).orElse(null);
+        if (stored != null
+                && !(stored.configured().equals(view.configured()) && stored.generation() == storage.newestGeneration())) {
+            discard();
+        }
         this.isRecalling = stored != null && !view.configured().containsAll(stored.voters());
+        if (isRecalling) {
+            view.expectRecall();
+        }
     }
 
     /** The node has started, or its view or its generation has changed. Returns at once. */
@@ -81,6 +87,17 @@ final class StoredVoters implements AutoCloseable {
         return Optional.ofNullable(stored).filter(_ -> isRecalling);
     }
 
+    private synchronized void discard() {
+        stored = null;
+        try {
+            if (!isClosed) {
+                Files.deleteIfExists(storage.path().resolve(StoredVoterList.FILE));
+            }
+        } catch (IOException e) {
+            LOG.warn("Could not delete the outdated list of voters: {}", e.toString());
+        }
+    }
+
     private synchronized void endRecall() {
         isRecalling = false;
         view.recall(List.of());
@@ -95,6 +112,7 @@ final class StoredVoters implements AutoCloseable {
                         .anyMatch(node -> node.getNewestGeneration() > list.generation()
                                 || (node.getAppliedOffset() > 0 && node.getLogId() != list.logId()));
         if (isOverruled) {
+            discard();
             endRecall();
             return;
         }

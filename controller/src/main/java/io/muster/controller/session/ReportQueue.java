@@ -55,6 +55,9 @@ final class ReportQueue {
     private final Consumer<EntryRefusal> refusals;
     private final Deque<Report> waiting = new ArrayDeque<>();
     private @Nullable Report underWay;
+    /** A release or a leave that is under way beside a report that can wait. */
+    private @Nullable Report overtaking;
+
     /** Of those that wait or are under way. */
     private long bytes;
 
@@ -137,17 +140,42 @@ final class ReportQueue {
         bytes = 0;
     }
 
-    /** Brings what waits, if nothing is under way. */
+    /** Brings what waits, if its turn has come. */
     void bring() {
-        Report next;
-        synchronized (this) {
-            if (underWay != null || waiting.isEmpty()) {
-                return;
-            }
-            next = merged();
-            underWay = next;
+        start(takeNext());
+        start(takeOvertaking());
+    }
+
+    private void start(@Nullable Report report) {
+        if (report != null) {
+            submit(report.command()).whenComplete((done, error) -> arrived(report, error));
         }
-        submit(next.command()).whenComplete((done, error) -> arrived(next, error));
+    }
+
+    private synchronized @Nullable Report takeNext() {
+        if (underWay != null || overtaking != null || waiting.isEmpty()) {
+            return null;
+        }
+        underWay = merged();
+        return underWay;
+    }
+
+    /** A busy controller postpones reports that can wait for seconds. A hand-over must not wait with them. */
+    private synchronized @Nullable Report takeOvertaking() {
+        Report ahead = underWay == null ? waiting.peekFirst() : underWay;
+        if (overtaking != null || ahead == null || !ahead.command().canWait()) {
+            return null;
+        }
+        Deque<Report> patient = new ArrayDeque<>();
+        while (!waiting.isEmpty() && waiting.getFirst().command().canWait()) {
+            patient.addFirst(waiting.removeFirst());
+        }
+        Command<?> urgent = waiting.isEmpty() ? null : waiting.getFirst().command();
+        if (urgent instanceof ReportReleased || urgent instanceof LeaveElections) {
+            overtaking = merged();
+        }
+        patient.forEach(waiting::addFirst);
+        return overtaking;
     }
 
     private CompletionStage<?> submit(Command<?> command) {
@@ -265,7 +293,11 @@ final class ReportQueue {
         boolean isUnrecordedLoss = error != null && report.command() instanceof ReportLostReplicas;
         boolean again = isUnrecordedLoss || code == ErrorCode.OVERLOADED || code == ErrorCode.UNKNOWN_OUTCOME;
         synchronized (this) {
-            underWay = null;
+            if (report == overtaking) {
+                overtaking = null;
+            } else {
+                underWay = null;
+            }
             if (closed) {
                 return;
             }

@@ -1,5 +1,6 @@
 package io.muster.controller.session;
 
+import io.muster.rpc.v1.LoadReport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.controller.decide.Command;
@@ -26,6 +27,7 @@ class ReportQueueTest {
             .build();
 
     private final List<CompletableFuture<Object>> asked = new ArrayList<>();
+    private final List<String> names = new ArrayList<>();
     private final ReportBudget budget = new ReportBudget();
 
     private final Submitter slow = new Submitter() {
@@ -34,6 +36,7 @@ class ReportQueueTest {
         public <R> CompletionStage<R> submit(Command<R> command) {
             CompletableFuture<Object> answer = new CompletableFuture<>();
             asked.add(answer);
+names.add(command.name());
             return (CompletionStage<R>) answer;
         }
     };
@@ -63,6 +66,27 @@ class ReportQueueTest {
         asked.get(1).complete(true);
 
         assertThat(asked).hasSize(2);
+        assertThat(budget.bytes()).isZero();
+    }
+
+    @Test
+    void aReleaseDoesNotWaitBehindLoadsThatTheControllerPostpones() {
+        ReportQueue reports = reports();
+        Heartbeat loads = Heartbeat.newBuilder().addLoads(LoadReport.getDefaultInstance()).build();
+        reports.add(loads, List.of());
+        reports.add(loads, List.of());
+        reports.bring();
+        reports.add(Heartbeat.newBuilder().addReleased(Released.newBuilder().setResourceId(1)).build(), List.of());
+        reports.add(Heartbeat.newBuilder().addBecameUnready(PartitionRefs.getDefaultInstance()).build(), List.of());
+        reports.bring();
+        assertThat(names).containsExactly("report-loads", "report-released");
+
+        asked.get(1).complete(true);
+        assertThat(names).hasSize(2);
+        asked.get(0).complete(true);
+        asked.get(2).complete(true);
+        asked.get(3).complete(true);
+        assertThat(names).containsExactly("report-loads", "report-released", "report-loads", "report-ready");
         assertThat(budget.bytes()).isZero();
     }
 

@@ -293,7 +293,7 @@ public final class ControllerLink {
             foreign.refused(session.endpoint(), refusal);
         }
         boolean allAreForeign =
-                firstJoin && foreign.containsAll(settings.voters().configured());
+                firstJoin && !settings.voters().awaitsRecall() && foreign.containsAll(settings.voters().seeds());
         return switch (refusal.getCode()) {
             case NOT_CONTROLLER -> {
                 boolean knowsNone = refusal.getController().isEmpty()

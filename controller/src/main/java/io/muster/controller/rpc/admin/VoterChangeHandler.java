@@ -76,7 +76,7 @@ final class VoterChangeHandler {
         switch (step) {
             case POLL -> perform(poll(change), change, newcomer, reply);
             case VALIDATE -> {
-                checkFounders(change);
+                checkFounders(change, newcomer);
                 perform(validate(change, newcomer), change, newcomer, reply);
             }
             case RESIGN -> controller.log().resign().thenAccept(done -> replies.refuse(reply, change.resigned(done)));
@@ -90,15 +90,14 @@ final class VoterChangeHandler {
      * On a blank disk a voter has only its config. Its bootstrap servers do not protect it, because they may all be down when it starts. A voter that
      * replaces its former self is not refused: that repairs the quorum, and changes no node of it.
      */
-    private void checkFounders(Reconfiguration change) {
+    private void checkFounders(Reconfiguration change, @Nullable Newcomer newcomer) {
         Set<Integer> next = nodesOf(change.next());
         if (next.size() == 1 || next.equals(nodesOf(change.current()))) {
             return;
         }
         Settings own = controller.settings().node();
         Stream<Integer> self = Voter.self(own).filter(_ -> Voter.foundsAlone(own)).map(Voter::id).stream();
-        Stream<Integer> asked = others.voters().stream()
-                .filter(node -> node.getClusterId().equals(controller.clusterId()) && foundsAlone(node))
+        Stream<Integer> asked = Stream.concat(Stream.ofNullable(newcomer).map(Newcomer::node), others.voters().stream()).filter(node -> node.getClusterId().equals(controller.clusterId()) && foundsAlone(node))
                 .map(DescribeNodeReply::getNodeId);
         Optional<Integer> founder =
                 Stream.concat(self, asked).filter(next::contains).findFirst();

@@ -60,7 +60,8 @@ public final class MemberEvents {
     /** @param isNext no other change lies between the two */
     private void noteEnd(Broker before, @Nullable Broker after, boolean isNext) {
         boolean isSameProcess = after != null && after.incarnation().equals(before.incarnation());
-        if (!told.containsKey(before.id()) || !before.isLive() || (isSameProcess && after != null && after.isLive())) {
+        LiveMember known = told.get(before.id());
+        if (known == null || !known.processId().equals(before.incarnation()) || !before.isLive() || (isSameProcess && after != null && after.isLive())) {
             return;
         }
         boolean hasLeft = before.state() == BrokerState.STOPPING

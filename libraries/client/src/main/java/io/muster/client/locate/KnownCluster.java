@@ -176,9 +176,10 @@ public final class KnownCluster implements AutoCloseable {
         }
     }
 
-    /** False if a learned or stale address now leads to another cluster than the bootstrap nodes do. */
+    /** False if the address leads to another cluster than this process's node, or else than the bootstrap nodes do. A stale or retired one does not count among those. */
     public boolean isMember(HostPort node, DescribeNodeReply reply) {
-        if (bootstrap.contains(node) && (clusterId.isEmpty() || !HostLookup.isStale(node.host()))) {
+        boolean namesCluster = followsVoters && !HostLookup.isStale(node.host()) && !voters.isRetired(node.toString());
+        if (bootstrap.contains(node) && (clusterId.isEmpty() || namesCluster)) {
             clusterId = reply.getClusterId();
             return true;
         }

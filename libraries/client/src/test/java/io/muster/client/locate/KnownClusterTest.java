@@ -36,6 +36,23 @@ class KnownClusterTest {
         }
     }
 
+    @Test
+    void aRetiredVotersAddressCannotLeadToAnotherCluster() {
+        HostPort first = new HostPort("127.0.0.1", 1);
+        var own = DescribeNodeReply.newBuilder().setClusterId("own").build();
+        var other = DescribeNodeReply.newBuilder().setClusterId("other").build();
+        try (var client = new KnownCluster(List.of(first), Channels.plain());
+                var node = KnownCluster.ofNode("own", new VoterView(List.of(first.toString())), Channels.plain())) {
+            assertThat(client.isMember(first, own)).isTrue();
+            client.voters().name(List.of("127.0.0.1:1", "127.0.0.1:2"));
+            client.voters().name(List.of("127.0.0.1:2"));
+
+            assertThat(client.isMember(first, other)).isFalse();
+            assertThat(node.isMember(first, other)).isFalse();
+            assertThat(node.isMember(first, own)).isTrue();
+        }
+    }
+
     static final class Client {
         private static final HostPort POD = new HostPort("pod.test", 1);
 
