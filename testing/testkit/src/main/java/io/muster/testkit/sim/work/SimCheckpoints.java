@@ -257,19 +257,21 @@ public final class SimCheckpoints {
 
     /**
      * An ownership that ends while the log still waits for it has stored its last save. After a lapse, that does not hold for a broker that stops,
-     * or for a hand-over that no longer waits (docs/checkpoints.md).
+     * or for a hand-over or a withdrawal that no longer waits (docs/checkpoints.md).
      */
     void released(Ownership ownership, ReleaseOutcome how, WorkHost host) {
         Save last = lastSaves.remove(ownership);
         int broker = ownership.nodeId();
+        
+        // A release that outlasts the gap ends under a new lease.
+        boolean hasLapsed = how == ReleaseOutcome.LAPSED || host.exitsWithoutLease();
         boolean isAwaited = invariants
                 .image()
                 .partition(
                         ownership.partition().resourceId(),
                         ownership.partition().number())
                 .filter(state -> state.leaderEpoch() == ownership.epoch())
-                .filter(state -> how == ReleaseOutcome.LAPSED
-                        ? state.leader() == broker && !host.isLeaving()
+                .filter(state -> hasLapsed ? state.leader() == broker && !host.isLeaving() && !host.hasWithdrawn(ownership.partition())
                         : state.leader() == broker || state.releasing() == broker)
                 .isPresent();
         if (last != null && !last.isCommitted && isAwaited) {

@@ -23,6 +23,12 @@ public interface WorkHost {
     /** True once the broker has been told to stop. */
     boolean isLeaving();
 
+    /** True if the application has left the election of this partition. */
+    boolean hasWithdrawn(Partition partition);
+
+    /** True if its stop has gone ahead without a lease. */
+    boolean exitsWithoutLease();
+
     long leaseNs();
 
     /** How long the cluster waits for an owner in an orderly hand-over, as of now. */
