@@ -225,11 +225,14 @@ class NamedClusterTest implements Workload {
         assertThat(first.awaitUnfenced(SOON)).isTrue();
         Muster third = join(node(3, 0)
                 .set("controller.quorum.voters", "3@127.0.0.1:" + ports.port(NodeKeys.LISTENER_PORT_DISTANCE + 3))
-                .set("controller.quorum.bootstrap.servers", "127.0.0.1:" + ports.port(1) + ",127.0.0.1:" + ports.port(2)));
+                .set(
+                        "controller.quorum.bootstrap.servers",
+                        "127.0.0.1:" + ports.port(1) + ",127.0.0.1:" + ports.port(2)));
         assertThat(third.awaitUnfenced(SOON)).isTrue();
         await().atMost(SOON).until(() -> describe(3).getAwaitsAddition());
 
-        assertThatThrownBy(() -> Answers.await(first.admin().changeVoters(ChangeVotersRequest.newBuilder().setAdd(3).build())))
+        assertThatThrownBy(() -> Answers.await(first.admin()
+                        .changeVoters(ChangeVotersRequest.newBuilder().setAdd(3).build())))
                 .hasMessageContainingAll("Voter 3 lists only itself");
     }
 
@@ -246,7 +249,8 @@ class NamedClusterTest implements Workload {
         founder.close();
         Muster listing = join(node(1, 2));
         assertThat(listing.awaitUnfenced(SOON)).isTrue();
-        Answers.await(listing.admin().changeVoters(ChangeVotersRequest.newBuilder().setAdd(2).build()));
+        Answers.await(listing.admin()
+                .changeVoters(ChangeVotersRequest.newBuilder().setAdd(2).build()));
         listing.kill();
         FileTree.delete(dir.resolve("1"));
 

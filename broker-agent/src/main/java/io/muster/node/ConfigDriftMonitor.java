@@ -1,7 +1,5 @@
 package io.muster.node;
 
-import java.util.HashMap;
-import java.util.stream.Stream;
 import io.muster.client.locate.NodeQuestions;
 import io.muster.client.locate.VoterView;
 import io.muster.logging.SafeLogger;
@@ -14,6 +12,7 @@ import io.muster.task.SharedThreads;
 import io.muster.text.OneLine;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Regularly compares settings that are stored in several places, and logs those that differ. Thread-safe. */
 final class ConfigDriftMonitor implements AutoCloseable {
@@ -157,7 +157,8 @@ final class ConfigDriftMonitor implements AutoCloseable {
         return voters.named().stream()
                 .filter(listener -> config.isController()
                         && !voters.configured().contains(listener)
-                        && answers.values().stream().noneMatch(node -> node.getAdvertisedListener().equals(listener)))
+                        && answers.values().stream()
+                                .noneMatch(node -> node.getAdvertisedListener().equals(listener)))
                 .flatMap(listener -> HostPort.tryParse(listener).stream())
                 .flatMap(address -> questions.ask(address, ASK_TIMEOUT_MS).stream())
                 .filter(node -> node.getClusterId().equals(image.get().clusterId()));

@@ -1,6 +1,5 @@
 package io.muster.node;
 
-import java.util.concurrent.ConcurrentHashMap;
 import io.muster.client.locate.ConflictingLogs;
 import io.muster.client.locate.NodeSurvey;
 import io.muster.config.BrokerKeys;
@@ -129,12 +128,17 @@ record FactComparison(NodeConfig config, StorageIdentity identity, String incarn
      * @param advertised the listener that each configured address advertised last
      */
     Optional<String> outdatedList(
-            List<String> voters, List<String> logVoters, Map<HostPort, DescribeNodeReply> answers, Map<HostPort, String> advertised) {
+            List<String> voters,
+            List<String> logVoters,
+            Map<HostPort, DescribeNodeReply> answers,
+            Map<HostPort, String> advertised) {
         // A configured address may be an alias or a load balancer, so its answer counts too, or else its last one.
         boolean namesVoter = config.otherServers().stream()
                 .anyMatch(server -> voters.contains(server.toString())
                         || voters.contains(advertised.getOrDefault(server, ""))
-                        || (answers.containsKey(server) && isOfCluster(answers.get(server)) && answers.get(server).getControllerId() >= 0));
+                        || (answers.containsKey(server)
+                                && isOfCluster(answers.get(server))
+                                && answers.get(server).getControllerId() >= 0));
         boolean listsVoter =
                 config.voters().stream().anyMatch(voter -> voter.id() != config.nodeId() && isNamed(voter, logVoters));
         boolean hasOthers = config.isController() ? logVoters.size() > 1 : !voters.isEmpty();

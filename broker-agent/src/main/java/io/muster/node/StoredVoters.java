@@ -1,7 +1,5 @@
 package io.muster.node;
 
-import java.nio.file.Files;
-import java.io.IOException;
 import io.muster.client.locate.NodeQuestions;
 import io.muster.client.locate.VoterView;
 import io.muster.error.MusterException;
@@ -14,6 +12,8 @@ import io.muster.net.HostPort;
 import io.muster.rpc.v1.DescribeNodeReply;
 import io.muster.task.Alarm;
 import io.muster.task.SharedThreads;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -59,7 +59,8 @@ final class StoredVoters implements AutoCloseable {
         this.knowsController = knowsController;
         this.stored = StoredVoterList.read(storage).orElse(null);
         if (stored != null
-                && !(stored.configured().equals(view.configured()) && stored.generation() == storage.newestGeneration())) {
+                && !(stored.configured().equals(view.configured())
+                        && stored.generation() == storage.newestGeneration())) {
             discard();
         }
         this.isRecalling = stored != null && !view.configured().containsAll(stored.voters());

@@ -76,8 +76,10 @@ class FactComparisonTest {
         List<String> listeners = List.of("a:9090", "b:9090");
         List<String> inLog = List.of("1@h1:7071", "4@a:7071", "5@b:7071");
 
-        assertThat(comparison.outdatedList(listeners, inLog, Map.of(), Map.of())).isPresent();
-        assertThat(comparison.outdatedList(listeners, inLog, Map.of(), Map.of(HostPort.parse("h2:9090"), "a:9090"))).isEmpty();
+        assertThat(comparison.outdatedList(listeners, inLog, Map.of(), Map.of()))
+                .isPresent();
+        assertThat(comparison.outdatedList(listeners, inLog, Map.of(), Map.of(HostPort.parse("h2:9090"), "a:9090")))
+                .isEmpty();
     }
 
     @Test

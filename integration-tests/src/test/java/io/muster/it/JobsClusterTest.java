@@ -119,13 +119,15 @@ class JobsClusterTest {
         mayEnd.drainPermits();
         start(1, Duration.ofDays(1));
         for (int run = 1; run <= 3; run++) {
-            int owner = awaitJob("mail", job -> job.getActivity() == JobInfo.Activity.RUNNING).getOwner();
+            int owner = awaitJob("mail", job -> job.getActivity() == JobInfo.Activity.RUNNING)
+                    .getOwner();
             assertThat(muster("health").out()).doesNotContain("cut short");
             int target = owner % 3 + 1;
             assertThat(muster("partitions move mail/0 --to " + target).code()).isZero();
             awaitJob("mail", job -> job.getOwner() == target);
         }
-        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(muster("health").out()).contains("mail/0", "cut short"));
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(muster("health").out()).contains("mail/0", "cut short"));
 
         mayEnd.release();
         awaitJob("mail", JobsClusterTest::hasSucceeded);

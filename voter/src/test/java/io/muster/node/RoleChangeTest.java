@@ -30,7 +30,8 @@ class RoleChangeTest {
     void aDecommissionedVoterIsABrokerAgainAtAStartAfterFreeId(@TempDir Path dir) throws Exception {
         try (LocalCluster cluster = new LocalCluster(dir, 3, 0)) {
             cluster.start(1);
-            cluster.start(2); cluster.start(3);
+            cluster.start(2);
+            cluster.start(3);
             MusterNode voter = cluster.node(1);
             assertThat(voter.awaitBrokers(3, SOON)).isTrue();
             Answers.await(cluster.admin()

@@ -1,6 +1,5 @@
 package io.muster.controller.session;
 
-import io.muster.rpc.v1.LoadReport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.controller.decide.Command;
@@ -8,6 +7,7 @@ import io.muster.controller.decide.suspicion.Parking;
 import io.muster.controller.submit.Submitter;
 import io.muster.rpc.v1.EntryRef;
 import io.muster.rpc.v1.Heartbeat;
+import io.muster.rpc.v1.LoadReport;
 import io.muster.rpc.v1.LossesRecorded;
 import io.muster.rpc.v1.LostReplica;
 import io.muster.rpc.v1.PartitionRefs;
@@ -36,7 +36,7 @@ class ReportQueueTest {
         public <R> CompletionStage<R> submit(Command<R> command) {
             CompletableFuture<Object> answer = new CompletableFuture<>();
             asked.add(answer);
-names.add(command.name());
+            names.add(command.name());
             return (CompletionStage<R>) answer;
         }
     };
@@ -72,12 +72,21 @@ names.add(command.name());
     @Test
     void aReleaseDoesNotWaitBehindLoadsThatTheControllerPostpones() {
         ReportQueue reports = reports();
-        Heartbeat loads = Heartbeat.newBuilder().addLoads(LoadReport.getDefaultInstance()).build();
+        Heartbeat loads =
+                Heartbeat.newBuilder().addLoads(LoadReport.getDefaultInstance()).build();
         reports.add(loads, List.of());
         reports.add(loads, List.of());
         reports.bring();
-        reports.add(Heartbeat.newBuilder().addReleased(Released.newBuilder().setResourceId(1)).build(), List.of());
-        reports.add(Heartbeat.newBuilder().addBecameUnready(PartitionRefs.getDefaultInstance()).build(), List.of());
+        reports.add(
+                Heartbeat.newBuilder()
+                        .addReleased(Released.newBuilder().setResourceId(1))
+                        .build(),
+                List.of());
+        reports.add(
+                Heartbeat.newBuilder()
+                        .addBecameUnready(PartitionRefs.getDefaultInstance())
+                        .build(),
+                List.of());
         reports.bring();
         assertThat(names).containsExactly("report-loads", "report-released");
 

@@ -50,9 +50,11 @@ abstract class Application {
     }
 
     /** The resource of an election or a singleton cannot, while members have its code. */
- boolean canBeDeleted() { return !isElection(); }
+    boolean canBeDeleted() {
+        return !isElection();
+    }
 
- boolean isServed() {
+    boolean isServed() {
         return ledger.owners().size() >= spec.partitions();
     }
 

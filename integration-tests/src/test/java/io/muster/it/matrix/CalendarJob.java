@@ -49,9 +49,13 @@ final class CalendarJob extends Application {
         });
     }
 
-    @Override boolean canBeDeleted() { return false; }
+    @Override
+    boolean canBeDeleted() {
+        return false;
+    }
 
- @Override long lostWrites() {
+    @Override
+    long lostWrites() {
         return super.lostWrites() + (ticks.isEmpty() ? 0 : ticks.last() - ticks.first() + 1 - ticks.size());
     }
 }

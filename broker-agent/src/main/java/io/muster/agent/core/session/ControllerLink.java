@@ -292,8 +292,9 @@ public final class ControllerLink {
         if (firstJoin) {
             foreign.refused(session.endpoint(), refusal);
         }
-        boolean allAreForeign =
-                firstJoin && !settings.voters().awaitsRecall() && foreign.containsAll(settings.voters().seeds());
+        boolean allAreForeign = firstJoin
+                && !settings.voters().awaitsRecall()
+                && foreign.containsAll(settings.voters().seeds());
         return switch (refusal.getCode()) {
             case NOT_CONTROLLER -> {
                 boolean knowsNone = refusal.getController().isEmpty()

@@ -97,7 +97,8 @@ final class VoterChangeHandler {
         }
         Settings own = controller.settings().node();
         Stream<Integer> self = Voter.self(own).filter(_ -> Voter.foundsAlone(own)).map(Voter::id).stream();
-        Stream<Integer> asked = Stream.concat(Stream.ofNullable(newcomer).map(Newcomer::node), others.voters().stream()).filter(node -> node.getClusterId().equals(controller.clusterId()) && foundsAlone(node))
+        Stream<Integer> asked = Stream.concat(Stream.ofNullable(newcomer).map(Newcomer::node), others.voters().stream())
+                .filter(node -> node.getClusterId().equals(controller.clusterId()) && foundsAlone(node))
                 .map(DescribeNodeReply::getNodeId);
         Optional<Integer> founder =
                 Stream.concat(self, asked).filter(next::contains).findFirst();

@@ -61,7 +61,10 @@ public final class MemberEvents {
     private void noteEnd(Broker before, @Nullable Broker after, boolean isNext) {
         boolean isSameProcess = after != null && after.incarnation().equals(before.incarnation());
         LiveMember known = told.get(before.id());
-        if (known == null || !known.processId().equals(before.incarnation()) || !before.isLive() || (isSameProcess && after != null && after.isLive())) {
+        if (known == null
+                || !known.processId().equals(before.incarnation())
+                || !before.isLive()
+                || (isSameProcess && after != null && after.isLive())) {
             return;
         }
         boolean hasLeft = before.state() == BrokerState.STOPPING

@@ -1,9 +1,9 @@
 package io.muster.client.locate;
 
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Set;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**

@@ -32,11 +32,15 @@ class OutdatedListSimulationTest {
 
         cluster.kill(1);
         cluster.runFor(20 * SECOND);
- assertThat(hasLease(cluster)).isNotEqualTo(isFixed);
+        assertThat(hasLease(cluster)).isNotEqualTo(isFixed);
 
- cluster.kill(BROKER); cluster.start(BROKER); cluster.runFor(20 * SECOND);
- assertThat(isFixed || hasLease(cluster)).as("after a restart").isTrue();
+        cluster.kill(BROKER);
+        cluster.start(BROKER);
+        cluster.runFor(20 * SECOND);
+        assertThat(isFixed || hasLease(cluster)).as("after a restart").isTrue();
     }
 
-private static boolean hasLease(SimCluster cluster) { return Objects.requireNonNull(cluster.node(BROKER).broker()).core().hasLease(); }
+    private static boolean hasLease(SimCluster cluster) {
+        return Objects.requireNonNull(cluster.node(BROKER).broker()).core().hasLease();
+    }
 }

@@ -47,6 +47,7 @@ public final class SimCluster {
     private static final long MS = 1_000_000;
     /** The first nodes start within this time. */
     private static final long START_NS = 500 * MS;
+
     private static final int PORT = 9000;
     private static final long ADMISSION_ROUND_NS = 200 * MS;
 

@@ -262,7 +262,7 @@ public final class SimCheckpoints {
     void released(Ownership ownership, ReleaseOutcome how, WorkHost host) {
         Save last = lastSaves.remove(ownership);
         int broker = ownership.nodeId();
-        
+
         // A release that outlasts the gap ends under a new lease.
         boolean hasLapsed = how == ReleaseOutcome.LAPSED || host.exitsWithoutLease();
         boolean isAwaited = invariants
@@ -271,7 +271,8 @@ public final class SimCheckpoints {
                         ownership.partition().resourceId(),
                         ownership.partition().number())
                 .filter(state -> state.leaderEpoch() == ownership.epoch())
-                .filter(state -> hasLapsed ? state.leader() == broker && !host.isLeaving() && !host.hasWithdrawn(ownership.partition())
+                .filter(state -> hasLapsed
+                        ? state.leader() == broker && !host.isLeaving() && !host.hasWithdrawn(ownership.partition())
                         : state.leader() == broker || state.releasing() == broker)
                 .isPresent();
         if (last != null && !last.isCommitted && isAwaited) {
