@@ -3,7 +3,9 @@ package io.muster.agent.core;
 import static io.muster.agent.core.AgentRig.ME;
 import static io.muster.metadata.image.PartitionState.NONE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.muster.agent.NotOwnerException;
 import io.muster.agent.Ownership;
 import io.muster.agent.core.lease.LeaseClock;
 import io.muster.agent.core.port.CallbackKind;
@@ -50,6 +52,20 @@ class AgentRunInterruptTest {
         rig.pass(200);
 
         assertThat(interrupts).containsExactly("the lease has expired");
+    }
+
+    @Test
+    void aRefusalCutsARunShortWhoseInterruptHasNotArrivedYet() {
+        rig.leading(1, ME, 2);
+        Ownership ownership = rig.owned();
+        JobPort.Run run = JobPort.of(ownership).addRun(interrupts::add);
+        ownership.hold();
+        rig.pass(2_900);
+        assertThat(interrupts).hasSize(1);
+
+        assertThatThrownBy(ownership::hold).isInstanceOf(NotOwnerException.class);
+
+        assertThat(run.isDenied()).isTrue();
     }
 
     @Test

@@ -13,7 +13,7 @@ public final class QuorumKeys {
             "controller.quorum.voters",
             KeyTypes.voters(),
             Role.VOTERS,
-            "The voters as `id@host:port`, the same list on every voter. The port is that of the voter's Raft listener "
+            "The voters as `id@host:port`, the same list on each node that starts the cluster. The port is that of the voter's Raft listener "
                     + "(`quorum.listener`). The listed nodes start a new cluster only if they find no existing log. After that, the log "
                     + "determines the voters: a newly listed node, or one without this key, waits for `muster quorum add-voter`.");
 

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.ForkJoinWorkerThread;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
@@ -20,11 +21,12 @@ final class OwnershipJobs implements JobPort {
     private final OwnershipHandle ownership;
     private final OwnershipHandle.Host host;
 
-    /** The runs in progress that have not been interrupted. */
+    /** The runs in progress. An interrupt arrives later than it is sent, so a refusal in between must still find its run. */
     private final Set<WatchedRun> runs = new CopyOnWriteArraySet<>();
 
     private final class WatchedRun implements Run {
         private final Consumer<String> interrupt;
+        private final AtomicBoolean isInterrupted = new AtomicBoolean();
         private volatile boolean isDenied;
 
         WatchedRun(Consumer<String> interrupt) {
@@ -113,10 +115,10 @@ final class OwnershipJobs implements JobPort {
     }
 
     boolean hasRun() {
-        return !runs.isEmpty();
+        return runs.stream().anyMatch(run -> !run.isInterrupted.get());
     }
 
     void interruptRuns(String reason) {
-        runs.stream().filter(runs::remove).forEach(run -> run.interrupt.accept(reason));
+        runs.stream().filter(run -> !run.isInterrupted.getAndSet(true)).forEach(run -> run.interrupt.accept(reason));
     }
 }
