@@ -2,6 +2,7 @@ package io.muster.agent.core.port;
 
 import io.muster.agent.Ownership;
 import io.muster.metadata.image.MetadataImage;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
@@ -63,7 +64,7 @@ final class OwnershipJobs implements JobPort {
     static JobPort find(Ownership ownership) {
         AtomicReference<JobPort> found = new AtomicReference<>(DETACHED);
         ScopedValue.where(SEARCH, found).run(ownership::validUntilNanos);
-        return found.get();
+        return Objects.requireNonNull(found.get());
     }
 
     static void answerSearch(OwnershipHandle ownership) {
