@@ -3,6 +3,7 @@ package io.muster.agent.core;
 import io.muster.agent.Ownership;
 import io.muster.agent.Partition;
 import io.muster.agent.core.base.AgentSettings;
+import io.muster.agent.core.base.ApplicationText;
 import io.muster.agent.core.base.Guarantees;
 import io.muster.agent.core.base.LocalData;
 import io.muster.agent.core.lease.LeaseClock;
@@ -251,8 +252,9 @@ final class AgentRig implements AgentOutputs, AgentListener {
 
     /** A run of the ownership's periodic job has ended; {@code failure} is null if it has succeeded. */
     void endRun(Ownership ownership, @Nullable String failure) {
-        JobRecord after =
-                jobs.getOrDefault(ownership, JobRecord.NONE).withOutcome(Instant.EPOCH, Instant.EPOCH, failure, null);
+        JobRecord after = jobs.getOrDefault(ownership, JobRecord.NONE)
+                .withOutcome(
+                        Instant.EPOCH, Instant.EPOCH, failure == null ? null : ApplicationText.line(failure), null);
         jobs.put(ownership, after);
         JobPort.of(ownership)
                 .report(new JobUpdate(this, after.state(), true, after.state().getFailures(), null, () -> {}));

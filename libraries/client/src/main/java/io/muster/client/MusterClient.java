@@ -8,6 +8,7 @@ import io.muster.client.transport.Channels;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.members.Membership;
+import io.muster.net.HostPort;
 import io.muster.routes.RouteSource;
 import io.muster.routes.Routes;
 import io.muster.routes.RoutesListener;
@@ -49,7 +50,12 @@ public final class MusterClient implements RouteSource, AutoCloseable {
         int first = ThreadLocalRandom.current().nextInt(cluster.bootstrap().size()); // spreads clients over the voters
         WatchRequest everything =
                 WatchRequest.newBuilder().setWatcher("a routes client").build();
-        this.feed = new FeedClient(everything, first, cluster.voters()::endpoints, channels, board);
+        this.feed = new FeedClient(
+                everything,
+                first,
+                () -> cluster.nodes().stream().map(HostPort::toString).toList(),
+                channels,
+                board);
         this.age = new AgeCheck(cluster, feed, board);
     }
 

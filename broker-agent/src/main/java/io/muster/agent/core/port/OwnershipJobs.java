@@ -6,7 +6,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
-import java.util.concurrent.ForkJoinWorkerThread;
+import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -102,7 +102,7 @@ final class OwnershipJobs implements JobPort {
 
     /** Other code may watch the validity without any effect on the run. The workers of a parallel stream inherit nothing. */
     void toldInvalid() {
-        if (IS_IN_RUN.get() != null || Thread.currentThread() instanceof ForkJoinWorkerThread) {
+        if (IS_IN_RUN.get() != null || ForkJoinTask.inForkJoinPool()) {
             refused();
         }
     }

@@ -1,4 +1,4 @@
-package io.muster.agent.core.copies;
+package io.muster.agent.core.replica;
 
 import io.muster.agent.Partition;
 import io.muster.agent.core.base.AgentSettings;
