@@ -110,14 +110,15 @@ public final class Reconfiguration {
         return enter(request.hasRemove() && request.getRemove() == leaderId ? Step.RESIGN : Step.RECONFIGURE);
     }
 
+    /** The plan has found that the other voters run, so a transfer that has failed is worth a retry. */
     public MusterException resigned(boolean hasSuccessor) {
         expect(Step.RESIGN);
         return hasSuccessor
                 ? new MusterException(ErrorCode.NOT_CONTROLLER, "This node has transferred leadership of the quorum.")
                 : new MusterException(
-                        ErrorCode.FAILED_PRECONDITION,
+                        ErrorCode.OVERLOADED,
                         "Node " + request.getRemove()
-                                + " leads the quorum, and no other voter can take over. Add another voter first.");
+                                + " leads the quorum, and no other voter has taken over in time. Check the voters with 'muster quorum status'.");
     }
 
     public Step committed() {

@@ -91,7 +91,7 @@ class ReconfigurationTest {
         poll(change, 0, 0);
         assertThat(change.validated(PREVIEW, 3)).isEqualTo(Step.RESIGN);
         assertThat(change.resigned(true).code()).isEqualTo(ErrorCode.NOT_CONTROLLER);
-        assertThat(change.resigned(false).code()).isEqualTo(ErrorCode.FAILED_PRECONDITION);
+        assertThat(change.resigned(false).code()).isEqualTo(ErrorCode.OVERLOADED);
     }
 
     @Test
