@@ -139,6 +139,9 @@ public final class StopCheck {
     }
 
     private void check(PartitionState state) {
+        if (state.resource().isShrinking()) {
+            return; // its deletion needs no replica, and moves it nowhere
+        }
         String name = state.name();
         boolean isMoving = state.isMoving() && !MoveBudget.awaitsOwner(image, state, evidence.recentFailures());
         if (waitsForMoves && (state.isHandingOver() || isMoving)) {
