@@ -36,6 +36,7 @@ class JobsClusterTest {
     private static final String ERROR = "java.io.IOException: smtp://REDACTED@mail  [2J is down";
 
     private final AtomicBoolean isDown = new AtomicBoolean();
+    private final AtomicBoolean isEndless = new AtomicBoolean();
     private final List<String> runs = new CopyOnWriteArrayList<>();
     private final Semaphore mayEnd = new Semaphore(Integer.MAX_VALUE);
 
@@ -47,6 +48,12 @@ class JobsClusterTest {
 
     private final Workloads.Job job = ownership -> {
         runs.add(ownership.partition().toString());
+        while (isEndless.get()) {
+            ownership.guard(() -> {
+                Thread.sleep(50);
+                return null;
+            });
+        }
         mayEnd.acquire();
         if (isDown.get()) {
             throw new IOException("smtp://app:s3c@mail\n\u001b[2J is down");
@@ -116,7 +123,7 @@ class JobsClusterTest {
 
     @Test
     void threeRunsThatAreCutShortAreAWarningUntilARunEnds() {
-        mayEnd.drainPermits();
+        isEndless.set(true);
         start(1, Duration.ofDays(1));
         for (int run = 1; run <= 3; run++) {
             int owner = awaitJob("mail", job -> job.getActivity() == JobInfo.Activity.RUNNING)
@@ -129,7 +136,7 @@ class JobsClusterTest {
         await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(muster("health").out()).contains("mail/0", "cut short"));
 
-        mayEnd.release();
+        isEndless.set(false);
         awaitJob("mail", JobsClusterTest::hasSucceeded);
         assertThat(muster("health").out()).doesNotContain("cut short");
     }
