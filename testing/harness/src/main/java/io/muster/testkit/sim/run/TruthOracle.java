@@ -413,6 +413,7 @@ final class TruthOracle {
         for (PartitionFacts facts : world.partitions()) {
             PartitionState state = facts.state;
             if ((state.hasReplica(id) || state.releasing() == id)
+                    && !state.resource().isShrinking() // deploys.md: a resource that is being deleted does not count
                     && HandledWork.handles(observation.image(), id, state)) {
                 int needed = state.resource().minReady();
                 require(
