@@ -36,7 +36,6 @@ final class NodeSecurity implements AutoCloseable {
     private final TransportSecurity transport;
     private final Optional<AccessControl> access;
 
-    /** @throws MusterException INVALID_ARGUMENT if the certificate cannot be used, or is that of somebody else */
     /** Before the node has its identity, or without a node. */
     NodeSecurity(NodeConfig config, MeterRegistry registry) {
         this(config, "", configuredVoters(config), registry);
@@ -47,6 +46,7 @@ final class NodeSecurity implements AutoCloseable {
                 config.controllerServers().stream().map(HostPort::toString).toList());
     }
 
+    /** @throws MusterException INVALID_ARGUMENT if the certificate cannot be used, or is that of somebody else */
     NodeSecurity(NodeConfig config, String clusterId, VoterView voters, MeterRegistry registry) {
         this.config = config;
         this.clusterId = clusterId;

@@ -30,20 +30,12 @@ public final class Boundary {
         ClassLoader loader = thread.getContextClassLoader();
         // The application may have kept a reference to this thread and interrupted it after an earlier call.
         var unused = Thread.interrupted();
-        Boolean before = inside.get();
-        inside.set(true);
         try {
-            ScopedValue.where(CURRENT, this).call(() -> {
-                call.make();
-                return true;
-            });
+            makeInside(call);
             return null;
         } catch (Throwable thrown) { // an Error too: it concerns this call only
             return ApplicationFailure.of(thrown);
         } finally {
-            if (before == null) {
-                inside.remove();
-            }
             restore(thread, name, priority, loader);
         }
     }
@@ -58,18 +50,25 @@ public final class Boundary {
     }
 
     private void makeOnBorrowedThread(Call call) throws Exception {
+        boolean isNew = BORROWED.add(Thread.currentThread());
+        try {
+            makeInside(call);
+        } finally {
+            if (isNew) {
+                BORROWED.remove(Thread.currentThread());
+            }
+        }
+    }
+
+    private void makeInside(Call call) throws Exception {
         Boolean before = inside.get();
         inside.set(true);
-        boolean isNew = BORROWED.add(Thread.currentThread());
         try {
             ScopedValue.where(CURRENT, this).call(() -> {
                 call.make();
                 return true;
             });
         } finally {
-            if (isNew) {
-                BORROWED.remove(Thread.currentThread());
-            }
             if (before == null) {
                 inside.remove();
             }
