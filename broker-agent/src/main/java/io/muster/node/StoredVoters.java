@@ -15,11 +15,12 @@ import io.muster.task.SharedThreads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The config wins. The stored voters are discarded if the configured servers or the generation have changed, or if a configured server has
  * another log or a later generation. Otherwise they are asked when those servers have led to no controller, and only the ones that answer for the
- * same log, in no earlier generation, are dialled.
+ * same log, in its newest generation, are dialled. A broker also needs one of them to rule out a recovery, or old voters that have returned could
+ * take it back to their quorum. A voter does not: it belongs to that quorum anyway, and may be the one that the others have yet to see.
  */
 final class StoredVoters implements AutoCloseable {
     private static final SafeLogger LOG = SafeLogger.of(StoredVoters.class);
@@ -36,6 +38,7 @@ final class StoredVoters implements AutoCloseable {
     private static final long STORE_RETRY_MS = 60_000;
 
     private final StorageDirectory storage;
+    private final boolean isVoter;
     private final VoterView view;
     private final NodeQuestions questions;
     private final Supplier<MetadataImage> image;
@@ -45,14 +48,17 @@ final class StoredVoters implements AutoCloseable {
     private @Nullable StoredVoterList stored;
     private boolean isRecalling;
     private boolean isClosed;
+    private volatile boolean hasWarned;
 
     StoredVoters(
             StorageDirectory storage,
+            boolean isVoter,
             VoterView view,
             NodeQuestions questions,
             Supplier<MetadataImage> image,
             BooleanSupplier knowsController) {
         this.storage = storage;
+        this.isVoter = isVoter;
         this.view = view;
         this.questions = questions;
         this.image = image;
@@ -117,13 +123,25 @@ final class StoredVoters implements AutoCloseable {
             endRecall();
             return;
         }
-        view.recall(IntStream.range(0, others.size())
-                .filter(i -> others.get(i)
-                        .join()
-                        .filter(node -> isOfQuorum(node, list))
-                        .isPresent())
-                .mapToObj(list.voters()::get)
-                .toList());
+        Map<String, DescribeNodeReply> running = new TreeMap<>();
+        for (int i = 0; i < others.size(); i++) {
+            String server = list.voters().get(i);
+            others.get(i).join().filter(node -> isOfQuorum(node, list)).ifPresent(node -> running.put(server, node));
+        }
+        long newest = running.values().stream()
+                .mapToLong(DescribeNodeReply::getNewestGeneration)
+                .max()
+                .orElse(0);
+        running.values().removeIf(node -> node.getNewestGeneration() < newest);
+        boolean isTrusted = isVoter || running.values().stream().anyMatch(DescribeNodeReply::getRulesOutRecovery);
+        view.recall(isTrusted ? List.copyOf(running.keySet()) : List.of());
+        if (!isTrusted && !hasWarned && running.values().stream().anyMatch(node -> node.getControllerId() >= 0)) {
+            hasWarned = true;
+            LOG.warn(
+                    "No configured voter answers, and this node does not follow the stored voters {} yet: one voter has been missing since they"
+                            + " all restarted, and the quorum may have been recovered from it. If it was not, start or remove that voter, or list the running voters in this node's config",
+                    running.keySet());
+        }
     }
 
     private static boolean isOfQuorum(DescribeNodeReply node, StoredVoterList list) {

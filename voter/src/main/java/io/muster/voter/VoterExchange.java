@@ -20,6 +20,7 @@ import io.muster.voter.peers.GenerationWatch;
 import io.muster.voter.peers.OtherVotersClient;
 import io.muster.voter.peers.PeerDirectory;
 import io.muster.voter.peers.VoterAddresses;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -54,6 +55,7 @@ final class VoterExchange implements AutoCloseable {
     private final Learners learners;
     private final PeerLogs peerLogs;
     private final VoterAdmission admission;
+    private final RecoveryProof recoveryProof;
     private volatile @Nullable DescribeNodeReply settledFacts;
 
     /** @throws MusterException CORRUPT if the records of other voters cannot be read */
@@ -72,6 +74,7 @@ final class VoterExchange implements AutoCloseable {
         this.view = view;
         this.autoJoin = autoJoin;
         this.learners = learners;
+        this.recoveryProof = new RecoveryProof(config.nodeId());
         this.peerLogs = new PeerLogs(
                 new NodeQuestions(place.channels()),
                 learners.peers(),
@@ -84,6 +87,11 @@ final class VoterExchange implements AutoCloseable {
 
     VoterAdmission admission() {
         return admission;
+    }
+
+    /** See {@link RecoveryProof}. */
+    boolean rulesOutRecovery() {
+        return recoveryProof.holds(view.isLoaded() ? log.settledSeats() : List.of());
     }
 
     /** The description of this voter's log for other voters; also available before it joins the quorum. */
@@ -200,13 +208,14 @@ final class VoterExchange implements AutoCloseable {
             peer.ifPresent(node -> learners.peers().onReply(server, node));
             peer.ifPresent(learners.divergence()::onReply);
             // Until it is admitted, a blank node may only have a copy of that voter's config.
+            Optional<DescribeNodeReply> voter = peer.filter(
+                    node -> !node.getRaftLogBlank() || node.getVoterWaits().isEmpty());
+            voter.ifPresent(recoveryProof::onReply);
             learners.addresses()
                     .report(
                             server,
-                            peer.filter(node -> !node.getRaftLogBlank()
-                                            || node.getVoterWaits().isEmpty())
-                                    .map(node -> new VoterSeat(
-                                            node.getRaftId(), node.getNodeId(), node.getQuorumEndpoint())));
+                            voter.map(node ->
+                                    new VoterSeat(node.getRaftId(), node.getNodeId(), node.getQuorumEndpoint())));
         }
 
         @Override

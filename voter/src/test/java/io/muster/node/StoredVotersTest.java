@@ -1,16 +1,20 @@
 package io.muster.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.muster.config.ports.FreePorts;
 import io.muster.metadata.storage.StorageDirectory;
 import io.muster.metadata.storage.StoredVoterList;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,6 +43,7 @@ class StoredVotersTest {
             cluster.start(2);
             MusterNode first = cluster.node(2);
             assertThat(first.awaitUnfenced(SOON)).isTrue();
+            await().until(() -> storedVoters(first).contains(cluster.address(1)));
             first.close();
             String gone = "127.0.0.1:" + new FreePorts(new Random()).next();
             try (StorageDirectory storage = StorageDirectory.open(first.config().logDir(), 2)) {
@@ -59,5 +64,53 @@ class StoredVotersTest {
                     .isEqualTo(change == Since.NOTHING);
             assertThat(second.image().nextOffset() > 0).isEqualTo(change == Since.NOTHING);
         }
+    }
+
+    @Test
+    void itFollowsThemWhileOneIsDownButNotIfThatOneMayHaveBeenRecovered(@TempDir Path dir) throws Exception {
+        try (LocalCluster cluster = new LocalCluster(dir, 3, 1, "controller")) {
+            cluster.start(1, 2, 3);
+            assertThat(startOnFirstVoter(cluster).awaitUnfenced(SOON)).isTrue();
+            await().until(() -> storedVoters(cluster.node(4)).contains(cluster.address(3)));
+            await().atMost(SOON)
+                    .until(() -> cluster.describe(2).getRulesOutRecovery()
+                            && cluster.describe(3).getRulesOutRecovery());
+            cluster.node(4).close();
+            cluster.node(1).close();
+
+            for (int id = 2; id <= 3; id++) {
+                int restarted = id;
+                cluster.node(id).close();
+                cluster.start(id);
+                await().atMost(SOON).until(() -> cluster.describe(restarted).getRulesOutRecovery());
+            }
+            assertThat(startOnFirstVoter(cluster).awaitUnfenced(SOON))
+                    .as("one voter always ran")
+                    .isTrue();
+
+            cluster.node(4).close();
+            cluster.node(2).close();
+            cluster.node(3).close();
+            cluster.start(2, 3);
+            await().atMost(SOON).until(() -> cluster.describe(2).getControllerId() > 1);
+            MusterNode broker = startOnFirstVoter(cluster);
+            assertThat(broker.awaitUnfenced(QUIET))
+                    .as("all voters were stopped")
+                    .isFalse();
+            assertThat(broker.image().nextOffset()).isZero();
+
+            cluster.start(1);
+            assertThat(broker.awaitUnfenced(SOON)).isTrue();
+        }
+    }
+
+    private static MusterNode startOnFirstVoter(LocalCluster cluster) {
+        return cluster.start(
+                4, new LedPartitions(), _ -> {}, Map.of("controller.quorum.bootstrap.servers", cluster.address(1)));
+    }
+
+    private static String storedVoters(MusterNode node) throws IOException {
+        Path file = node.config().logDir().resolve(StoredVoterList.FILE);
+        return Files.exists(file) ? Files.readString(file).replace("\\", "") : "";
     }
 }
