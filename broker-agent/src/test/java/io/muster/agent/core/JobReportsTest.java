@@ -80,6 +80,22 @@ class JobReportsTest {
     }
 
     @Test
+    void aJobThatHasRunIsReportedBeforeOneThatHasNot() {
+        OwnershipHandle ownership = (OwnershipHandle)
+                new AgentRig().leading(1, AgentRig.ME).core.ownerships().getFirst();
+        JobState daily = JobState.newBuilder().setSchedule("pause 24h").build();
+        reports.changed(ownership, new JobUpdate("daily", daily, false, 0, null, () -> {}));
+        assertThat(heartbeat().getJobs(0).getHasRun()).isFalse();
+
+        change(ownership, IDLE);
+
+        assertThat(heartbeat().getJobsList()).singleElement().satisfies(report -> {
+            assertThat(report.getHasRun()).isTrue();
+            assertThat(report.getState()).isEqualTo(IDLE);
+        });
+    }
+
+    @Test
     void heartbeatsStaySmallAndAFailureOvertakesBusyJobs() {
         List<OwnershipHandle> owned = lead(5_000);
         Set<Integer> reported = new HashSet<>();

@@ -14,6 +14,8 @@ import io.muster.rpc.v1.JobState;
 import io.muster.rpc.v1.StatusUpdate;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -118,12 +120,15 @@ public final class JobReports implements AgentListener {
         }
     }
 
-    /** A partition has one report: that of its first failing job, or else of its first. */
+    /**
+     * A partition has one report: that of its first failing job, or else of the first that has run. The controller keeps the previous owner's
+     * failure until it hears of a run.
+     */
     private static Job shown(Map<Object, Job> jobs) {
-        return jobs.values().stream()
-                .filter(job -> job.update.state().getFailing())
-                .findFirst()
-                .orElse(jobs.values().iterator().next());
+        return Collections.min(
+                jobs.values(),
+                Comparator.comparing((Job job) -> !job.update.state().getFailing())
+                        .thenComparing(job -> !job.update.hasRun()));
     }
 
     private Group begin(String resource) {
