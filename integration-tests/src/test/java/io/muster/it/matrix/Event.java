@@ -14,6 +14,7 @@ import io.muster.rpc.v1.OperationReply;
 import io.muster.rpc.v1.StartOperationRequest;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -64,6 +65,11 @@ enum Event {
     CANCELLED_DRAIN(Kind.ONE_OWNER, cluster -> {
         OneOwner.cancelDrain(cluster);
         return () -> Answers.await(cluster.admin.setBrokerCordon(Event.SUBJECT, false));
+    }),
+    /** Each node in turn is drained while its applications run a guarded action inside {@code lead}. */
+    DRAIN_DURING_LEAD(Kind.ONE_OWNER, cluster -> {
+        List.of(1, 2, 3).forEach(node -> drainDuringLead(cluster, node));
+        return () -> {};
     }),
     /** Each declared resource is deleted and created again. */
     RECREATION(Kind.ONE_OWNER, cluster -> {
@@ -134,6 +140,26 @@ enum Event {
     private static Runnable stop(Cluster cluster, Consumer<Muster> how) {
         cluster.stop(how, SUBJECT);
         return () -> cluster.start(SUBJECT);
+    }
+
+    private static void drainDuringLead(Cluster cluster, int node) {
+        CountDownLatch acting = new CountDownLatch(1);
+        cluster.applications.forEach(row -> LongWork.setPaused(cluster, row, true));
+        Cluster.await(
+                "all partitions are paused",
+                () -> cluster.applications.stream()
+                        .allMatch(row -> row.ledger.owners().isEmpty()));
+        cluster.applications.forEach(row -> row.ledger.actInNextLead(node, () -> {
+            acting.countDown();
+            Node.work(8_000);
+        }));
+        cluster.applications.forEach(row -> LongWork.setPaused(cluster, row, false));
+        Cluster.await("an action runs inside lead", () -> acting.getCount() == 0);
+        awaitProgress(
+                cluster, cluster.admin.drainBroker(node), operation -> operation.getState() == OperationState.DONE);
+        cluster.applications.forEach(row -> row.ledger.actInNextLead(node, null));
+        Answers.await(cluster.admin.setBrokerCordon(node, false));
+        Cluster.await("the shares are even", () -> cluster.applications.stream().allMatch(cluster::isEven));
     }
 
     private static void leave(Muster member) {

@@ -1,5 +1,6 @@
 package io.muster.it.matrix;
 
+import io.muster.agent.NotOwnerException;
 import io.muster.agent.Ownership;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What one application has seen on all nodes. It is also the state of the stateless ones: each owner continues a copy of its predecessor's
@@ -27,6 +29,7 @@ final class Ledger {
     private final Map<Ownership, BitSet> states = new HashMap<>();
     private final BitSet acknowledged = new BitSet();
     private final Map<Measure, List<String>> harms = new EnumMap<>(Measure.class);
+    private final Map<Integer, Node.Step> inNextLead = new ConcurrentHashMap<>();
     private int writes;
 
     final Map<Ownership, String> disturbances = new ConcurrentHashMap<>();
@@ -41,7 +44,26 @@ final class Ledger {
                 .toList();
     }
 
-    synchronized void led(Ownership ownership) {
+    /** The next {@code lead} on that node runs {@code step} in a guard; null for none. */
+    void actInNextLead(int node, Node.@Nullable Step step) {
+        inNextLead.compute(node, (_, _) -> step);
+    }
+
+    void led(Ownership ownership) {
+        record(ownership);
+        Node.Step step = inNextLead.remove(ownership.nodeId());
+        if (step != null) {
+            try {
+                guarded(ownership, step);
+            } catch (NotOwnerException e) {
+                // It was revoked before the action began.
+            } catch (Exception e) {
+                throw new IllegalStateException(e);
+            }
+        }
+    }
+
+    private synchronized void record(Ownership ownership) {
         Ownership previous = owners.put(ownership.partition().number(), ownership);
         states.put(
                 ownership, (BitSet) states.getOrDefault(previous, new BitSet()).clone());
