@@ -14,6 +14,10 @@ final class DutyCommands {
         this.queue = queue;
     }
 
+    boolean hasPiecesWaiting() {
+        return queue.hasPiecesWaiting();
+    }
+
     void end() {
         ended = true;
     }

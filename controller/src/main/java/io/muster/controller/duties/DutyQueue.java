@@ -17,4 +17,7 @@ public interface DutyQueue {
 
     /** Waits like everybody else's. */
     <R> CompletionStage<R> submit(Command<R> command, long nowNs);
+
+    /** True while the remaining pieces of any decision wait for their turn. */
+    boolean hasPiecesWaiting();
 }

@@ -49,7 +49,11 @@ final class ResourceDuty {
         for (Resource resource : committed.incompleteResources()) {
             long id = resource.id();
             Integer before = seen.get(id);
-            boolean standsStill = before != null && before == resource.partitions();
+            // A creation that is only paced keeps its plan. A second one would place the rest without regard to the
+            // first pieces.
+            boolean standsStill = before != null
+                    && before == resource.partitions()
+                    && !(resource.isGrowing() && commands.hasPiecesWaiting());
             // Balancing revokes what is left of a deletion that waits.
             if (standsStill && !committed.isDeletionWaiting(resource) && backOff.isDue(id, nowNs)) {
                 goOn(resource, nowNs);

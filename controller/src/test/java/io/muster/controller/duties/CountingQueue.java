@@ -9,13 +9,14 @@ import java.util.concurrent.CompletionStage;
 
 /** Counts the rounds of one duty, each of which has changed at once what a test says. Others are not answered. */
 final class CountingQueue implements DutyQueue {
-    private final Class<? extends Command<Integer>> counted;
+    private final Class<?> counted;
     int rounds;
     int changes;
+    boolean hasPiecesWaiting;
     Runnable duringRound = () -> {};
     final List<Command<?>> submitted = new ArrayList<>();
 
-    CountingQueue(Class<? extends Command<Integer>> counted) {
+    CountingQueue(Class<?> counted) {
         this.counted = counted;
     }
 
@@ -39,5 +40,10 @@ final class CountingQueue implements DutyQueue {
             return (CompletionStage<R>) CompletableFuture.completedFuture(changes);
         }
         return new CompletableFuture<>();
+    }
+
+    @Override
+    public boolean hasPiecesWaiting() {
+        return hasPiecesWaiting;
     }
 }

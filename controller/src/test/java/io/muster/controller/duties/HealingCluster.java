@@ -47,6 +47,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
@@ -123,8 +124,8 @@ final class HealingCluster {
 
     void failOver() {
         observed = ObservedStatus.begin(
-                (id, nowNs) ->
-                        new BrokerLiveness(0, 2_000, true, true, AddressState.ADDRESS_STATE_UNSPECIFIED, false, ""),
+                (id, nowNs) -> new BrokerLiveness(
+                        0, 2_000, true, true, AddressState.ADDRESS_STATE_UNSPECIFIED, false, "", OptionalLong.empty()),
                 () -> 2_000_000_000L,
                 () -> {},
                 new DepartedBrokers((image, broker) -> false),
