@@ -2,22 +2,25 @@ package io.muster.controller.duties;
 
 import io.muster.controller.decide.balance.Throttle;
 import io.muster.logging.SafeLogger;
+import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.ImageDelta;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.image.resource.Resource;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.function.IntUnaryOperator;
 import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps balance from adding to an overload. A broker that shows strain (a late renewal of its lease, a missed release deadline) is left
  * alone for a while. Then it takes part in a few changes in each round, twice as many each second, like one that has just returned. In
- * an overload, the same holds for the whole cluster. A returned broker without strain that starts its partitions quickly doubles at once. Not thread-safe.
+ * an overload, the same holds for the whole cluster. The ramp of a returned broker begins when it has caught up: a leadership
+ * would wait behind that work. One without strain that starts its partitions quickly doubles at once. Not thread-safe.
  */
 final class BalancePace {
     private static final SafeLogger LOG = SafeLogger.of(BalancePace.class);
@@ -38,6 +41,9 @@ final class BalancePace {
     /** A step of a ramp ends early if the broker starts half of its partitions in this time, from the round on. */
     static final long QUICK_STEP_NS = 100_000_000;
 
+    /** A returned broker is still catching up while its replicas enter their ready sets at shorter intervals, for {@link #LONGEST_PAUSE_NS} at most. */
+    static final long CATCHING_UP_NS = SECOND_NS / 2;
+
     /** @param leaders the broker has made the step when it serves so many */
     private record Step(long beganNs, int leaders) {}
 
@@ -48,8 +54,8 @@ final class BalancePace {
     /** By broker, when its ramp begins. */
     private final Map<Integer, Long> rampNs = new HashMap<>();
 
-    /** The brokers whose ramp follows their return, and no strain. */
-    private final Set<Integer> returned = new HashSet<>();
+    /** When each broker returned whose ramp follows that, and no strain. */
+    private final Map<Integer, Long> returnedNs = new HashMap<>();
 
     private final Map<Integer, Step> steps = new HashMap<>();
 
@@ -73,19 +79,42 @@ final class BalancePace {
     /** The broker showed strain at that time. */
     void strained(int broker, long atNs) {
         if (rampNs.merge(broker, atNs + PAUSE_NS, Math::max) == atNs + PAUSE_NS) {
-            returned.remove(broker);
+            returnedNs.remove(broker);
             steps.remove(broker);
         }
     }
 
-    void follow(ImageDelta delta, long nowNs) {
+    void follow(Applied applied, long nowNs) {
+        ImageDelta delta = applied.delta();
         for (ImageDelta.BrokerChange change : delta.brokers()) {
             Broker before = change.before();
             Broker after = change.after();
             if (after != null && after.isUnfenced() && (before == null || !before.isUnfenced())) {
                 steps.remove(after.id());
                 if (rampNs.merge(after.id(), nowNs, Math::max) == nowNs) {
-                    returned.add(after.id());
+                    returnedNs.put(after.id(), nowNs);
+                    if (applied.after().resourcesOn(after.id()).stream().anyMatch(Resource::isReplicated)) {
+                        rampNs.put(after.id(), nowNs + PAUSE_NS); // until its first replica is ready
+                    }
+                }
+            }
+        }
+        if (!returnedNs.isEmpty()) {
+            delta.partitions().forEach(change -> followCatchingUp(change.before(), change.after(), nowNs));
+        }
+    }
+
+    private void followCatchingUp(@Nullable PartitionState before, @Nullable PartitionState after, long nowNs) {
+        if (before != null && after != null && after.resource().isReplicated()) {
+            for (int broker : after.readyBrokers()) {
+                Long sinceNs = returnedNs.get(broker);
+                if (sinceNs != null
+                        && nowNs - sinceNs < LONGEST_PAUSE_NS
+                        && before.hasReplica(broker)
+                        && !before.isReady(broker)
+                        && !before.isAdding(broker)) {
+                    rampNs.put(broker, nowNs + CATCHING_UP_NS);
+                    steps.remove(broker);
                 }
             }
         }
@@ -93,9 +122,9 @@ final class BalancePace {
 
     /** Times the starts of the round that begins now. Leaderships from earlier rounds do not count. */
     void timeSteps(MetadataImage image, long nowNs) {
-        for (int broker : returned) {
+        for (int broker : returnedNs.keySet()) {
             Long beginsNs = rampNs.get(broker);
-            if (beginsNs != null) {
+            if (beginsNs != null && nowNs >= beginsNs) {
                 int leaders = image.work(broker).leaders() + limit(nowNs - beginsNs, false) / 2;
                 steps.putIfAbsent(broker, new Step(nowNs, leaders));
             }
@@ -121,7 +150,7 @@ final class BalancePace {
     Throttle nextRound(long nowNs) {
         strainNs.apply(nowNs).forEach(this::strained);
         rampNs.values().removeIf(beginsNs -> nowNs - beginsNs >= RAMP_NS);
-        returned.retainAll(rampNs.keySet());
+        returnedNs.keySet().retainAll(rampNs.keySet());
         overloadNs.apply(nowNs).ifPresent(atNs -> {
             if (nowNs - clusterRampNs >= RAMP_NS) {
                 LOG.info("Balance is backing off, because the cluster is overloaded");

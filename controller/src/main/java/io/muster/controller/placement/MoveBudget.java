@@ -44,6 +44,10 @@ public final class MoveBudget {
     /** By priority. */
     private final int[] room = new int[PRIORITIES];
 
+    private final boolean limitsHandOvers;
+    /** Less than unlimited only {@link #within} tighter limits. */
+    private int handOversLeft = Integer.MAX_VALUE;
+
     private int priority = BALANCE;
     private int roomWithoutLeader;
     private IntUnaryOperator tighter = NO_LIMIT;
@@ -52,6 +56,7 @@ public final class MoveBudget {
 
     public MoveBudget(MetadataImage image, BrokerIndex brokers, AllocationLimits limits) {
         this.all = limits.movesInFlightMax();
+        this.limitsHandOvers = limits.limitsHandOvers();
         this.image = image;
         this.roomWithoutLeader = all;
         this.brokers = brokers;
@@ -196,8 +201,10 @@ public final class MoveBudget {
         int setAside = room[BALANCE] > most ? room[BALANCE] - most : 0;
         room[BALANCE] -= setAside;
         tighter = ofBroker;
+        handOversLeft = most;
         planning.run();
         tighter = NO_LIMIT;
+        handOversLeft = Integer.MAX_VALUE;
         room[BALANCE] += setAside + refused;
         refused = 0;
     }
@@ -222,8 +229,14 @@ public final class MoveBudget {
         return room[priority] > 0;
     }
 
+    /** False when no more hand-overs without a move may begin. Unless an operator has set the limit, they only keep moves waiting. */
+    public boolean hasRoomForHandOver() {
+        return limitsHandOvers ? hasRoom() : handOversLeft > 0;
+    }
+
     /** A hand-over without a move begins. */
     public void take() {
+        handOversLeft--;
         use(priority);
     }
 

@@ -3,12 +3,22 @@ package io.muster.controller.duties;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.controller.Rig;
+import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.balance.Throttle;
+import io.muster.controller.decide.handover.ChangeReadySets;
+import io.muster.controller.decide.membership.UnfenceBroker;
 import io.muster.controller.decide.resource.CreateResource;
 import io.muster.log.v1.CauseKind;
+import io.muster.log.v1.FailurePolicy;
+import io.muster.log.v1.StateKind;
+import io.muster.metadata.image.PartitionState;
+import io.muster.rpc.v1.AdmittedReplica;
 import io.muster.rpc.v1.CreateResourceRequest;
+import io.muster.rpc.v1.ReadyChange;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -97,5 +107,39 @@ class BalancePaceTest {
             rig.pass(7000, both);
             assertThat(rig.log.image().work(3).replicas()).isEqualTo(100);
         }
+    }
+
+    @Test
+    void aReturnedBrokerGetsNoLeadershipWhileItsReplicasCatchUp() {
+        Decider cluster = Decider.cluster(3);
+        cluster.run(new CreateResource(CreateResourceRequest.newBuilder()
+                .setName("log")
+                .setPartitions(12)
+                .setReplicas(3)
+                .setStateKind(StateKind.STATE_DURABLE)
+                .setFailures(FailurePolicy.newBuilder().setReplicated(true))
+                .build()));
+        cluster.kill(1);
+        AtomicLong nowNs = new AtomicLong();
+        cluster.onApplied(applied -> pace.follow(applied, nowNs.get()));
+        cluster.run(new UnfenceBroker(1, cluster.epoch(1), "it is back"));
+
+        for (PartitionState state : cluster.partitions()) {
+            assertThat(pace.nextRound(nowNs.addAndGet(SECOND / 3)).byBroker()).containsEntry(1, 0);
+            cluster.run(new ChangeReadySets(
+                    state.leader(),
+                    cluster.epoch(state.leader()),
+                    List.of(ReadyChange.newBuilder()
+                            .setResourceId(state.resource().id())
+                            .setPartition(state.partition())
+                            .setLeaderEpoch(state.leaderEpoch())
+                            .setVersion(state.version())
+                            .addAdmitted(
+                                    AdmittedReplica.newBuilder().setBrokerId(1).setBrokerEpoch(cluster.epoch(1)))
+                            .build())));
+        }
+
+        assertThat(pace.nextRound(nowNs.get() + BalancePace.CATCHING_UP_NS).byBroker())
+                .containsEntry(1, BalancePace.FIRST_STEP);
     }
 }

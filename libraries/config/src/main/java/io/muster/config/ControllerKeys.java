@@ -125,7 +125,8 @@ public final class ControllerKeys {
             Role.VOTERS,
             "The maximum number of concurrent partition moves. Repairs do not count drains or balance moves, and drains "
                     + "do not count balance moves. When half that number have completed, more start without waiting for "
-                    + "`balance.interval.ms`.");
+                    + "`balance.interval.ms`. If you set this key, it also limits hand-overs to prepared standbys; otherwise "
+                    + "the pace of their targets does.");
 
     public static final ConfigKey<Integer> MOVES_PER_BROKER_MAX = withDefault(
             "moves.per.broker.max",

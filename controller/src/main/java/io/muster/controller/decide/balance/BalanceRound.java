@@ -104,7 +104,7 @@ final class BalanceRound implements ClusterPlan.Proposals {
         if (surplus.drop() && !transitions.isFull() && !context.hold().isActive()) {
             if (throttle.startsMoves()) {
                 meetAllNeeds();
-            } else if (isMostlyHeldByHandOvers()) {
+            } else if (context.limits().limitsHandOvers() && isMostlyHeldByHandOvers()) {
                 transitions.evidence().owners().awaitBudget();
             } else {
                 returnFromLeaving();

@@ -41,7 +41,7 @@ final class LeaderReturns {
         postponed = 0;
         PrimitiveIterator.OfInt slots = image.sets().notPreferred();
         while (slots.hasNext()
-                && budget.hasRoom()
+                && budget.hasRoomForHandOver()
                 && !transitions.isFull()
                 && !(areInProgress && postponed >= POSTPONED_MAX)) {
             PartitionState state = transitions.now(slots.nextInt());
@@ -54,7 +54,7 @@ final class LeaderReturns {
     /** Starts the hand-over that the partition needs, if there is one and the limits allow it. */
     void start(PartitionState state, MoveBudget budget) {
         Need need = transitions.needs().leader(state);
-        if (need == null || !need.canProceed() || !budget.hasRoom()) {
+        if (need == null || !need.canProceed() || !budget.hasRoomForHandOver()) {
             return;
         }
         int to = need.destination();

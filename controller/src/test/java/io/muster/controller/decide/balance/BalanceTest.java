@@ -2,6 +2,8 @@ package io.muster.controller.decide.balance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.config.ControllerKeys;
+import io.muster.config.Settings;
 import io.muster.controller.decide.Command;
 import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.Decision;
@@ -22,6 +24,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class BalanceTest {
     private final Decider decider = Decider.cluster(3);
@@ -282,5 +286,24 @@ class BalanceTest {
         assertThat(decider.image().sets().unsettledCount()).isZero();
         assertThat(decider.partitions()).allMatch(s -> s.replicaCount() == 2 && !s.hasReplica(4));
         assertThat(decider.balance()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void onlyALimitThatWasSetAppliesToHandOvers(boolean isSet) {
+        Decider decider = Decider.cluster(3);
+        decider.create("orders", 6000, 2);
+        decider.settle();
+        decider.kill(1);
+        decider.join(Decider.record(1, "", 100, "again"));
+        decider.agentsWork();
+        Settings settings = isSet ? Settings.DEFAULTS.with(ControllerKeys.MOVES_IN_FLIGHT_MAX, 100) : Settings.DEFAULTS;
+
+        decider.run(new Balance(AllocationLimits.of(settings), Parking.DEFAULTS));
+
+        long handOvers = decider.partitions().stream()
+                .filter(PartitionState::isHandingOver)
+                .count();
+        assertThat(handOvers).isBetween(isSet ? 100L : 101L, isSet ? 100L : 2000L);
     }
 }
