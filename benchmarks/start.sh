@@ -48,5 +48,8 @@ new_node
 embedded "-XX:DumpLoadedClassList=$dir/classes" >/dev/null
 "$java" -Xshare:dump "-XX:SharedClassListFile=$dir/classes" "-XX:SharedArchiveFile=$dir/classes.jsa" -cp "$jars" >/dev/null
 measure_embedded 'with a class archive' "-XX:SharedArchiveFile=$dir/classes.jsa"
+new_node
+embedded "-XX:AOTCacheOutput=$dir/classes.aot" >/dev/null
+measure_embedded 'with an AOT cache' "-XX:AOTCache=$dir/classes.aot"
 measure "\`muster node\`, until it is unfenced" new_node node
 measure "\`muster brokers list\`" true "$muster" brokers list

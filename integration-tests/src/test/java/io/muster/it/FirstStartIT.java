@@ -102,6 +102,31 @@ class FirstStartIT {
                 .contains("io.muster.cli.Main source: shared objects file");
     }
 
+    @Test
+    void aNodeUsesTheAotCacheOfAnImageUnlessItHasOtherOptions() throws Exception {
+        listOnlyMain();
+        run("env", "MUSTER_CDS=now", home.resolve("bin/muster").toString(), "--version");
+
+        assertThat(commandOfNode("")).contains("-XX:AOTCache=").doesNotContain("SharedArchiveFile");
+        assertThat(commandOfNode("-Dany=thing")).contains("SharedArchiveFile").doesNotContain("-XX:AOTCache=");
+    }
+
+    private String commandOfNode(String options) {
+        ProcessBuilder builder = new ProcessBuilder(
+                        "bash", "-x", home.resolve("bin/muster").toString(), "node", "--help")
+                .redirectErrorStream(true);
+        builder.environment().put("MUSTER_OPTS", options);
+        try {
+            return output(builder.start())
+                    .lines()
+                    .filter(line -> line.startsWith("+ exec"))
+                    .findFirst()
+                    .orElseThrow();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     /** An archive of the whole list takes many seconds; one test with it is enough. */
     private void listOnlyMain() throws IOException {
         Files.writeString(home.resolve("lib/classes.txt"), "io/muster/cli/Main\n");

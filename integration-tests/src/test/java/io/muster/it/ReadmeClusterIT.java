@@ -149,7 +149,7 @@ class ReadmeClusterIT {
     }
 
     @Test
-    void theRecipeForAClassArchiveWorks() throws Exception {
+    void theRecipeForAnAotCacheWorks() throws Exception {
         Path classes = Files.createDirectory(dir.resolve("classes"));
         Javac.compile(dir.resolve("Orders.java"), System.getProperty("java.class.path"), classes)
                 .close();
@@ -159,13 +159,12 @@ class ReadmeClusterIT {
                 .run(System.out, System.err, "--create", "--file", jar, "-C", classes.toString(), ".");
         classPath = jar + File.pathSeparator + classPath;
         List<String> recipe =
-                block("docs/embedding.md", "```sh class-archive\n").lines().toList();
+                block("docs/embedding.md", "```sh aot-cache\n").lines().toList();
 
         Node training = start(recipe.get(0));
         awaitAllLed(List.of(training));
         stopCleanly(training);
-        assertThat(start(recipe.get(1)).process().waitFor()).isZero();
-        Node node = start(recipe.get(2).replace("java ", "java -Xlog:class+load:file=loaded.txt "));
+        Node node = start(recipe.get(1).replace("java ", "java -Xlog:class+load:file=loaded.txt "));
         awaitAllLed(List.of(node));
         stopCleanly(node);
 
