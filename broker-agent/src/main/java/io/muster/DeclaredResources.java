@@ -21,6 +21,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -56,13 +57,15 @@ final class DeclaredResources implements AutoCloseable {
     }
 
     private volatile Supplier<CompletionStage<?>> nextJoin = CompletableFuture::new;
+    private volatile Consumer<Boolean> needsJoins = _ -> {};
 
     DeclaredResources(LongSupplier clockNs) {
         this.clockNs = clockNs;
     }
 
     /** A declaration is also retried when the stage completes that {@code event} has supplied before its last attempt. */
-    DeclaredResources retryingAt(Supplier<CompletionStage<?>> event) {
+    DeclaredResources retryingAt(Supplier<CompletionStage<?>> event, Consumer<Boolean> needsJoins) {
+        this.needsJoins = needsJoins;
         nextJoin = event;
         return this;
     }
@@ -118,11 +121,17 @@ final class DeclaredResources implements AutoCloseable {
                 missing.remove(creation.name);
                 creation.ended.complete(true);
             } else if (!thread.isShutdown()) {
+                if (failure instanceof MusterException e && ErrorStatus.isBrokerShortage(e)) {
+                    needsJoins.accept(true);
+                }
                 creation.failed(failure)
                         .ifPresent(delayMs -> byDelayMs
                                 .computeIfAbsent(delayMs, any -> new ArrayList<>())
                                 .add(creation));
             }
+        }
+        if (missing.isEmpty()) {
+            needsJoins.accept(false);
         }
         byDelayMs.forEach((delayMs, retried) -> {
             CompletableFuture<Boolean> timer = new CompletableFuture<>();

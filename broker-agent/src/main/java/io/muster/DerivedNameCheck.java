@@ -10,6 +10,7 @@ import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.broker.JobOrigins;
+import io.muster.node.AllBrokers;
 import io.muster.node.MusterNode;
 import io.muster.rpc.v1.BrokerInfo;
 import io.muster.task.Threads;
@@ -65,7 +66,11 @@ final class DerivedNameCheck {
             return;
         }
         CompletableFuture<Optional<String>> refusal = CompletableFuture.supplyAsync(
-                        () -> awaitRefusal(node, admin),
+                        () -> {
+                            try (AllBrokers brokers = node.allBrokers()) {
+                                return awaitRefusal(node, brokers, admin);
+                            }
+                        },
                         task -> Threads.daemon("muster-job-names", task).start())
                 .exceptionally(e -> Optional.of("Could not check the names of the scheduled jobs: " + e));
         CountDownLatch decided = new CountDownLatch(1);
@@ -81,10 +86,10 @@ final class DerivedNameCheck {
     }
 
     /** Empty if the names are accepted, or the node has ended. */
-    private Optional<String> awaitRefusal(MusterNode node, Supplier<MusterAdmin> admin) {
+    private Optional<String> awaitRefusal(MusterNode node, AllBrokers brokers, Supplier<MusterAdmin> admin) {
         while (!node.isClosingOrClosed() && node.broker().isPresent()) {
             long epoch = node.broker().map(AgentStatus::brokerEpoch).orElse(-1L);
-            MetadataImage image = node.image();
+            MetadataImage image = brokers.image().get();
             if (epoch < 0 || image.nextOffset() <= epoch) {
                 pause(LOCAL_PAUSE_MS);
                 continue;

@@ -99,7 +99,7 @@ class DeclaredResourcesTest {
 
         try (DeclaredResources declared = new DeclaredResources(() -> 0)) {
             // A broker joins during each attempt. With backoff, these would take minutes.
-            declared.retryingAt(() -> CompletableFuture.completedFuture(true))
+            declared.retryingAt(() -> CompletableFuture.completedFuture(true), _ -> {})
                     .create(
                             specs -> {
                                 if (attempts.incrementAndGet() < 500) {

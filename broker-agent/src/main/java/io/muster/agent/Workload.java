@@ -178,7 +178,7 @@ public interface Workload {
 
     /**
      * The lease has expired, and this broker's ownerships are {@linkplain Ownership#isSuspended suspended}. Called once for the broker,
-     * only if {@code broker.lease.grace.ms} is set. This method and {@link #leaseResumed} alternate on one thread, shortly after the event.
+     * only if {@code broker.lease.grace.ms} is set. This method and {@link #leaseResumed} alternate one at a time, in order, shortly after the event.
      *
      * @throws Exception is logged
      */

@@ -8,6 +8,7 @@ import io.muster.net.HostPort;
 import io.muster.node.config.NodeConfig;
 import io.muster.rpc.v1.DescribeNodeReply;
 import io.muster.task.Alarm;
+import io.muster.task.ExponentialBackoff;
 import io.muster.task.SharedThreads;
 import io.muster.text.OneLine;
 import java.util.ArrayList;
@@ -47,6 +48,10 @@ final class ConfigDriftMonitor implements AutoCloseable {
     private volatile boolean isStarted;
     private final Map<HostPort, String> advertised = new HashMap<>();
     private int rounds;
+    private int unsettledRounds;
+    /** According to the voters. */
+    private int brokers;
+
     private boolean isSettled;
     private volatile List<String> own = List.of();
     private volatile Map<String, Long> conflictingLogs = Map.of();
@@ -95,13 +100,18 @@ final class ConfigDriftMonitor implements AutoCloseable {
         try {
             isSettled = compare() && own.isEmpty();
         } finally {
+            unsettledRounds = isSettled ? 0 : unsettledRounds + 1;
             asking.within(pauseMs());
         }
     }
 
     private long pauseMs() {
-        long laterMs = Math.max(LATER_MS, image.get().brokerCount() * LATER_MS_PER_BROKER);
-        return isSettled || (rounds >= SOON_TIMES && conflictingLogs.isEmpty()) ? laterMs : SOON_MS;
+        long laterMs = Math.max(LATER_MS, Math.max(brokers, image.get().brokerCount()) * LATER_MS_PER_BROKER);
+        if (isSettled || (rounds >= SOON_TIMES && conflictingLogs.isEmpty())) {
+            return laterMs;
+        }
+        // Voters that are too busy to answer must not be asked again by every broker.
+        return config.isController() ? SOON_MS : new ExponentialBackoff(SOON_MS, laterMs).delay(unsettledRounds);
     }
 
     /** The differences that this node has found, one sentence each. */
@@ -133,6 +143,10 @@ final class ConfigDriftMonitor implements AutoCloseable {
         for (HostPort server : config.bootstrapServers()) {
             questions.ask(server, ASK_TIMEOUT_MS).ifPresent(reply -> answers.put(server, reply));
         }
+        brokers = answers.values().stream()
+                .mapToInt(DescribeNodeReply::getBrokerCount)
+                .max()
+                .orElse(brokers);
         List<String> told = new ArrayList<>();
         Stream.concat(answers.values().stream(), unlistedVoters(answers))
                 .filter(node -> node.getNodeId() != config.nodeId())

@@ -20,6 +20,7 @@ import io.muster.metadata.storage.StorageDirectory;
 import io.muster.node.config.NodeConfig;
 import io.muster.node.metrics.NodeMeters;
 import io.muster.node.voter.VoterRole;
+import io.muster.rpc.v1.ExcerptScope;
 import io.muster.rpc.v1.WatchRequest;
 import org.jspecify.annotations.Nullable;
 
@@ -70,10 +71,21 @@ record NodeClients(
 
     /** Follows the whole log from the other voters, or from this node itself if there is no other. */
     Feed remoteFeed(FeedListener listener) {
+        return feed(WatchRequest.newBuilder(), "routes", listener);
+    }
+
+    /** Follows all brokers, and no partitions. */
+    Feed membersFeed(FeedListener listener) {
+        return feed(
+                WatchRequest.newBuilder().setExcerptFor(config.nodeId()).setScope(ExcerptScope.EXCERPT_SCOPE_BROKERS),
+                "members",
+                listener);
+    }
+
+    private Feed feed(WatchRequest.Builder request, String purpose, FeedListener listener) {
         return new FeedClient(
-                WatchRequest.newBuilder()
-                        .setClusterId(storage.identity().clusterId())
-                        .setWatcher("node " + config.nodeId() + " for its routes")
+                request.setClusterId(storage.identity().clusterId())
+                        .setWatcher("node " + config.nodeId() + " for its " + purpose)
                         .build(),
                 config.nodeId(),
                 () -> FeedClient.othersThan(config.advertisedListener().toString(), voters.endpoints()),

@@ -3,7 +3,6 @@ package io.muster.node;
 import io.muster.agent.shell.Agent;
 import io.muster.config.Role;
 import io.muster.metadata.image.MetadataImage;
-import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.record.LogCodec;
 import io.muster.metadata.record.PeerVersion;
 import io.muster.metadata.storage.StorageDirectory;
@@ -70,16 +69,11 @@ final class NodeDescription {
         return reply.build();
     }
 
-    /** A broker knows the controller's address from its session. The controller's id is known if a broker is registered there. */
+    /** A broker knows the controller from its session. */
     private static void describeBroker(Agent agent, DescribeNodeReply.Builder reply) {
-        String controller = agent.status().controller();
-        reply.setController(controller)
+        reply.setController(agent.status().controller())
+                .setControllerId(agent.controllerId())
                 .setAppliedOffset(agent.image().nextOffset())
                 .setLogId(agent.image().logId());
-        for (Broker broker : agent.image().brokers()) {
-            if (!controller.isEmpty() && broker.endpoint().equals(controller)) {
-                reply.setControllerId(broker.id());
-            }
-        }
     }
 }

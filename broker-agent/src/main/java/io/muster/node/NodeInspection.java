@@ -71,6 +71,9 @@ final class NodeInspection extends InspectionServiceGrpc.InspectionServiceImplBa
         }
         if (request.getWithPeers()) {
             config.controllerServers().forEach(server -> status.putPeers(server.toString(), -1));
+            if (!node.getController().isEmpty()) {
+                status.putPeers(node.getController(), node.getControllerId());
+            }
             node.getVoterListenersMap().forEach((id, listener) -> {
                 if (status.containsPeers(listener)) {
                     status.putPeers(listener, id);

@@ -4,6 +4,7 @@ import io.muster.client.feed.Feed;
 import io.muster.client.feed.FeedListener;
 import io.muster.client.follow.RouteBoard;
 import io.muster.members.Membership;
+import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.routes.RouteSource;
 import io.muster.routes.Routes;
@@ -12,6 +13,7 @@ import io.muster.routes.RoutesWatch;
 import io.muster.task.Periodic;
 import io.muster.task.Waits;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -20,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The routes of the whole cluster, on a node. A voter has them in its own image. A broker otherwise holds its own work only: it follows
- * the whole log from the first question on, so one that does not route pays nothing for it. Thread-safe.
+ * the whole log from the first question on, so one that does not route pays nothing for it. Another instance follows only the brokers.
+ * Thread-safe.
  */
 final class NodeRoutes implements RouteSource, AutoCloseable {
     /** How long questions wait for routes that are as new as this node. */
@@ -37,6 +40,7 @@ final class NodeRoutes implements RouteSource, AutoCloseable {
     private volatile @Nullable Feed feed;
     private @Nullable Periodic checking;
     private boolean closed;
+    private boolean hasOtherFeed;
     private long deadlineNs;
     private boolean hasLeftOwnLog;
 
@@ -52,7 +56,7 @@ final class NodeRoutes implements RouteSource, AutoCloseable {
     /**
      * @param voter the image of this node's voter; null if it has none
      * @param node the newest image of this node, perhaps of a part of the cluster
-     * @param log follows the whole log
+     * @param log follows the whole log, or only the brokers
      */
     NodeRoutes(
             Supplier<@Nullable MetadataImage> voter, Supplier<MetadataImage> node, Function<FeedListener, Feed> log) {
@@ -103,13 +107,54 @@ final class NodeRoutes implements RouteSource, AutoCloseable {
         return deadlineNs;
     }
 
+    /** Starts to follow, and returns the newest image without waiting. */
+    MetadataImage image() {
+        start();
+        return board.image();
+    }
+
+    /** The later of {@code other} and the image of these routes. */
+    MetadataImage newest(MetadataImage other) {
+        MetadataImage own = board.image();
+        return own.isLaterThan(other) ? own : other;
+    }
+
+    /** Ends the own feed. The result passes the steps of another one to {@code first} and then here, so these routes are never ahead. */
+    synchronized FeedListener followAfter(FeedListener first) {
+        hasOtherFeed = true;
+        if (feed != null) {
+            feed.close();
+        }
+        return new FeedListener() {
+            @Override
+            public void replaced(MetadataImage image) {
+                first.replaced(image);
+                board.replaced(image);
+            }
+
+            @Override
+            public void applied(List<Applied> batches) {
+                first.applied(batches);
+                board.applied(batches);
+            }
+
+            @Override
+            public void diverged() {
+                first.diverged();
+                board.diverged();
+            }
+        };
+    }
+
     /** Starts to follow, unless that has been done. */
     private synchronized void start() {
-        if (feed == null && !closed) {
-            Feed made = log.apply(board);
-            feed = made;
+        if (checking == null && !closed) {
             deadlineNs = Waits.deadlineNs(PATIENCE);
-            made.start();
+            if (!hasOtherFeed) {
+                Feed made = log.apply(board);
+                feed = made;
+                made.start();
+            }
             checking = Periodic.every(CHECK_MS, "the check of this node's routes", this::check);
         }
     }

@@ -7,6 +7,7 @@ import io.muster.client.InternalAdmin;
 import io.muster.client.MusterAdmin;
 import io.muster.client.locate.VoterView;
 import io.muster.client.transport.Channels;
+import io.muster.client.transport.EventLoops;
 import io.muster.config.SecurityKeys;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
@@ -115,12 +116,12 @@ final class NodeSecurity implements AutoCloseable {
     }
 
     /** Has the gRPC server check its callers. */
-    void prepare(NettyServerBuilder server, @Nullable VoterRole voter) {
+    void prepare(NettyServerBuilder server, @Nullable VoterRole voter, EventLoops loops) {
         access.ifPresent(server::intercept);
         if (voter != null) {
-            voter.prepare(server, Negotiators.of(transport));
+            voter.prepare(server, Negotiators.of(transport, loops.leaseLoops()));
         } else if (access.isPresent()) {
-            server.protocolNegotiator(Negotiators.of(transport));
+            server.protocolNegotiator(Negotiators.of(transport, null));
         }
     }
 

@@ -289,11 +289,15 @@ public final class Rig implements AutoCloseable {
         }
 
         public void beat(Heartbeat.Builder heartbeat) {
+            requestLease();
+            beatWithoutLeaseRequest(heartbeat);
+        }
+
+        public void requestLease() {
             leases.onRequest(leaseRequest(id, epoch)
                     .setSequence(sequence + 1)
                     .setLeaseAgeMs(0)
                     .build());
-            beatWithoutLeaseRequest(heartbeat);
         }
 
         public void beatWithoutLeaseRequest(Heartbeat.Builder heartbeat) {

@@ -59,6 +59,7 @@ final class VoterDescription {
                 .setAppliedOffset(image.nextOffset())
                 .setLogId(image.logId())
                 .setVoterWaits(waits())
+                .setBrokerCount(image.brokerCount())
                 .setRulesOutRecovery(exchange.rulesOutRecovery())
                 .putAllVoterHeaps(quota.heaps())
                 .putAllVoterListeners(peers.endpoints())

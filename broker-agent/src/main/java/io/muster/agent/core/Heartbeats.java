@@ -8,6 +8,7 @@ import io.muster.agent.core.report.LoadMeter;
 import io.muster.agent.core.report.LongActions;
 import io.muster.agent.core.session.ControllerLink;
 import io.muster.agent.core.session.FeedIntake;
+import io.muster.agent.core.session.LeaseRequests;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.rpc.v1.EndpointList;
 import io.muster.rpc.v1.Heartbeat;
@@ -20,6 +21,7 @@ import java.util.Map;
  */
 final class Heartbeats {
     private final ControllerLink controller;
+    private final LeaseRequests leaseRequests;
     private final FeedIntake feed;
     private final OwnBroker own;
     private final Leaving leaving;
@@ -44,6 +46,7 @@ final class Heartbeats {
 
     Heartbeats(
             ControllerLink controller,
+            LeaseRequests leaseRequests,
             FeedIntake feed,
             OwnBroker own,
             Leaving leaving,
@@ -55,6 +58,7 @@ final class Heartbeats {
             LongActions longActions,
             LoadMeter loads) {
         this.controller = controller;
+        this.leaseRequests = leaseRequests;
         this.feed = feed;
         this.own = own;
         this.leaving = leaving;
@@ -75,6 +79,7 @@ final class Heartbeats {
     }
 
     void send(long nowNs) {
+        boolean isUrgent = isUrgent();
         reported = selfReport();
         Heartbeat.Builder heartbeat = Heartbeat.newBuilder()
                 .setBrokerEpoch(controller.brokerEpoch())
@@ -95,7 +100,7 @@ final class Heartbeats {
         if (loads.isDue(nowNs)) {
             loads.fill(heartbeat, nowNs);
         }
-        controller.send(heartbeat, nowNs);
+        controller.send(heartbeat, isUrgent, leaseRequests, nowNs);
     }
 
     /** True if something has changed that should not wait for the next regular heartbeat. */

@@ -33,6 +33,7 @@ import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.rpc.v1.ExcerptScope;
 import io.muster.rpc.v1.LeasePromise;
 import io.muster.rpc.v1.ResourceInfo;
 import io.muster.rpc.v1.WatchControllerRequest;
@@ -83,6 +84,7 @@ public final class Agent implements AutoCloseable {
 
     private final AgentSettings settings;
     private final Inbox inbox = new Inbox(ComputeSlots.SHARED);
+    private final ComputeSlots.Slot turnSlot = ComputeSlots.TURNS.slot(this::unpark);
     private final AgentCore core;
     private final LeadMarks marks;
     private final ElectionEntries entries = new ElectionEntries();
@@ -158,7 +160,10 @@ public final class Agent implements AutoCloseable {
                 this::promised);
         this.session = new SessionClient(channels, inbox);
         this.leaseEvents = new LeaseNotifier(application);
-        this.feed = feeds.choose(inbox, this::follow);
+        // A voter's node knows all brokers, also while its broker follows another voter.
+        ExcerptScope scope =
+                ownVoter == null ? ExcerptScope.EXCERPT_SCOPE_WORK : ExcerptScope.EXCERPT_SCOPE_UNSPECIFIED;
+        this.feed = feeds.choose(inbox, listening -> follow(listening, scope));
         this.core = new AgentCore(
                 settings,
                 CLOCK,
@@ -236,16 +241,18 @@ public final class Agent implements AutoCloseable {
     private void promised(LeasePromise answer) {
         long nowNs = CLOCK.getAsLong();
         boolean isNews = core.noteExit(answer, nowNs);
-        if (core.promised(answer, nowNs) || isNews) {
+        boolean wasHeld = core.holdsLeaseRequest(nowNs);
+        if (core.promised(answer, nowNs) || isNews || (wasHeld && !core.holdsLeaseRequest(nowNs))) {
             inbox.wake();
         }
     }
 
     /** Follows what concerns this broker, from the other voters. */
-    private Feed follow(FeedListener listening) {
+    private Feed follow(FeedListener listening, ExcerptScope scope) {
         FeedClient client = new FeedClient(
                 WatchRequest.newBuilder()
                         .setExcerptFor(settings.nodeId())
+                        .setScope(scope)
                         .setClusterId(settings.clusterId())
                         .setWatcher("broker " + settings.nodeId())
                         .build(),
@@ -306,6 +313,7 @@ public final class Agent implements AutoCloseable {
         long sleepNs = Math.clamp(wakeNs - CLOCK.getAsLong(), 0, LONGEST_SLEEP_NS);
         timer.sleeps(sleepNs);
         Inbox.Input input = inbox.take(sleepNs);
+        awaitTurn();
         timer.turnBegins();
         CLOCK.logSuspensions();
         long beganNs = System.nanoTime();
@@ -325,6 +333,32 @@ public final class Agent implements AutoCloseable {
         }
         publish();
         inbox.turnEnds();
+        turnSlot.release();
+    }
+
+    /** Hundreds of agents in one JVM take turns, or they would starve the threads that carry their leases. Each asks for its lease meanwhile. */
+    private void awaitTurn() throws InterruptedException {
+        long beganNs = CLOCK.getAsLong();
+        while (!turnSlot.tryAcquire()) {
+            long nowNs = CLOCK.getAsLong();
+            if (nowNs >= core.alignedRenewalNs(WALL_OFFSET_NS)) {
+                core.requestLeaseEarly(nowNs);
+            }
+            long waitNs = Math.clamp(core.alignedRenewalNs(WALL_OFFSET_NS) - nowNs, LOOK_NS, LONGEST_SLEEP_NS);
+            if (nowNs - beganNs < TimeUnit.MILLISECONDS.toNanos(settings.heartbeatIntervalMs()) / 2) {
+                timer.sleeps(waitNs); // later, the timer keeps the session
+            }
+            LockSupport.parkNanos(turnSlot, waitNs);
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            }
+        }
+    }
+
+    private void unpark() {
+        if (Thread.currentThread() != thread) {
+            LockSupport.unpark(thread);
+        }
     }
 
     private void publish() {
@@ -371,6 +405,7 @@ public final class Agent implements AutoCloseable {
 
     private void end() {
         try {
+            turnSlot.release();
             core.abandon();
             timer.close();
             leaseEvents.close();
@@ -391,6 +426,11 @@ public final class Agent implements AutoCloseable {
     /** False while the application's health check reports a problem. */
     public boolean isApplicationHealthy() {
         return health.unhealthyReason().isEmpty();
+    }
+
+    /** The node id of the controller of the open session; -1 if that is not known. */
+    public int controllerId() {
+        return core.controllerId();
     }
 
     /** A snapshot of where the agent stands. */

@@ -1,18 +1,23 @@
 package io.muster.agent.work;
 
+import io.grpc.SynchronizationContext;
 import io.muster.agent.core.port.AgentListener;
 import io.muster.logging.SafeLogger;
-import io.muster.task.Threads;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.ThreadPoolExecutor;
+import io.muster.task.SharedCalls;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
-/** Tells the application when the lease is suspended and resumed, in order, on a thread that exists only while it is needed. */
+/** Tells the application when the lease is suspended and resumed, in order. The members of a JVM share the thread, because they lapse together. */
 public final class LeaseNotifier implements AgentListener, AutoCloseable {
     private static final SafeLogger LOG = SafeLogger.of(LeaseNotifier.class);
+    private static final Executor SHARED = new SharedCalls("the notification of lease changes");
 
     private final Application application;
-    private final ExecutorService thread =
-            Threads.serial("muster-lease-events", new ThreadPoolExecutor.DiscardPolicy());
+    private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
+    private final SynchronizationContext events = new SynchronizationContext(
+            (_, failure) -> LOG.warn("Could not notify the workload of a lease change", failure));
+    private @Nullable Thread telling;
+    private boolean isClosed;
 
     public LeaseNotifier(Application application) {
         this.application = application;
@@ -29,22 +34,36 @@ public final class LeaseNotifier implements AgentListener, AutoCloseable {
     }
 
     private void tellLater(boolean isSuspended) {
-        try {
-            thread.execute(() -> tell(isSuspended));
-        } catch (OutOfMemoryError e) { // it stays in the queue, and is told before the next event
-            LOG.warn("No thread available to notify the workload of a lease change: {}", e.toString());
-        }
+        events.executeLater(() -> tell(isSuspended));
+        SHARED.execute(events::drain);
     }
 
     private void tell(boolean isSuspended) {
-        Throwable failure = application.tellOfLease(isSuspended);
-        if (failure != null) {
-            LOG.warn("{} of the workload failed", isSuspended ? "leaseSuspended" : "leaseResumed", failure);
+        Thread thread = Thread.currentThread();
+        ClassLoader shared = thread.getContextClassLoader();
+        thread.setContextClassLoader(loader);
+        try {
+            Throwable failure = use(thread) ? application.tellOfLease(isSuspended) : null;
+            if (failure != null) {
+                LOG.warn("{} of the workload failed", isSuspended ? "leaseSuspended" : "leaseResumed", failure);
+            }
+        } finally {
+            use(null);
+            thread.setContextClassLoader(shared);
         }
     }
 
+    private synchronized boolean use(@Nullable Thread thread) {
+        telling = thread;
+        return !isClosed;
+    }
+
+    /** Interrupts a call that is running, and starts no other. */
     @Override
-    public void close() {
-        thread.shutdownNow();
+    public synchronized void close() {
+        isClosed = true;
+        if (telling != null) {
+            telling.interrupt();
+        }
     }
 }

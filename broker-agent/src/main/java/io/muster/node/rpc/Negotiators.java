@@ -1,5 +1,6 @@
 package io.muster.node.rpc;
 
+import io.muster.client.transport.LeaseLoops;
 import io.muster.security.Identity;
 import io.muster.security.Refusals;
 import io.muster.security.TransportSecurity;
@@ -16,6 +17,7 @@ import io.muster.shaded.io.netty.handler.codec.ByteToMessageDecoder;
 import io.muster.shaded.io.netty.handler.ssl.ClientAuth;
 import io.muster.shaded.io.netty.handler.ssl.SslContext;
 import io.muster.shaded.io.netty.handler.ssl.SslContextBuilder;
+import io.muster.shaded.io.netty.handler.ssl.SslHandler;
 import io.muster.shaded.io.netty.handler.ssl.SslProvider;
 import io.muster.shaded.io.netty.util.AsciiString;
 import java.util.List;
@@ -33,14 +35,13 @@ public final class Negotiators {
 
     private Negotiators() {}
 
-    public static ProtocolNegotiator of(TransportSecurity security) {
-        ProtocolNegotiator plain = InternalProtocolNegotiators.serverPlaintext();
-        return security.identity()
-                .<ProtocolNegotiator>map(identity -> new Listening(
-                        InternalProtocolNegotiators.serverTls(context(identity)),
-                        Optional.of(plain).filter(accepted -> security.acceptsPlaintext()),
-                        security.refusals()))
-                .orElse(plain);
+    /** @param leaseLoops for connections that carry leases; null on a node that is no voter */
+    public static ProtocolNegotiator of(TransportSecurity security, @Nullable LeaseLoops leaseLoops) {
+        return new Listening(
+                security.identity().map(identity -> InternalProtocolNegotiators.serverTls(context(identity))),
+                InternalProtocolNegotiators.serverPlaintext(),
+                security,
+                leaseLoops);
     }
 
     /** A caller without a certificate gets a sentence from {@link AccessControl} instead of a TLS alert; health probes need none. */
@@ -57,12 +58,15 @@ public final class Negotiators {
         }
     }
 
-    /** Takes TLS, and plaintext too if there is {@code plain}. */
-    private record Listening(ProtocolNegotiator tls, Optional<ProtocolNegotiator> plain, Refusals refusals)
+    private record Listening(
+            Optional<ProtocolNegotiator> tls,
+            ProtocolNegotiator plain,
+            TransportSecurity security,
+            @Nullable LeaseLoops leaseLoops)
             implements ProtocolNegotiator {
         @Override
         public AsciiString scheme() {
-            return tls.scheme();
+            return tls.orElse(plain).scheme();
         }
 
         @Override
@@ -72,12 +76,13 @@ public final class Negotiators {
 
         @Override
         public void close() {
-            tls.close();
-            plain.ifPresent(ProtocolNegotiator::close);
+            tls.ifPresent(ProtocolNegotiator::close);
+            plain.close();
         }
 
         private void refuse(ChannelHandlerContext ctx, String why) {
-            refusals.add(Optional.empty(), Refusals.HANDSHAKE, ctx.channel().remoteAddress(), why);
+            security.refusals()
+                    .add(Optional.empty(), Refusals.HANDSHAKE, ctx.channel().remoteAddress(), why);
         }
     }
 
@@ -113,22 +118,30 @@ public final class Negotiators {
             if (!in.isReadable()) {
                 return;
             }
-            boolean isTls = in.getByte(in.readerIndex()) == HANDSHAKE;
-            if (!isTls && listening.plain.isEmpty()) {
+            boolean isTls = listening.tls.isPresent() && in.getByte(in.readerIndex()) == HANDSHAKE;
+            if (!isTls && !listening.security.acceptsPlaintext()) {
                 listening.refuse(ctx, "the connection does not use TLS");
                 in.skipBytes(in.readableBytes());
                 ctx.close();
                 return;
             }
-            ChannelHandler next = isTls
-                    ? listening.tls.newHandler(grpc)
-                    : listening.plain.orElseThrow().newHandler(grpc);
+            ChannelHandler next = (isTls ? listening.tls.orElseThrow() : listening.plain).newHandler(grpc);
             ctx.pipeline().addAfter(ctx.name(), null, new FailedHandshake(listening));
             ctx.pipeline().addAfter(ctx.name(), null, next);
+            if (!isTls) {
+                sortAfter(ctx);
+            }
             if (begun != null) {
                 ctx.fireUserEventTriggered(begun);
             }
+            Optional.ofNullable(ctx.pipeline().context(SslHandler.class)).ifPresent(this::sortAfter);
             ctx.pipeline().remove(this);
+        }
+
+        private void sortAfter(ChannelHandlerContext ctx) {
+            if (listening.leaseLoops != null) {
+                ctx.pipeline().addAfter(ctx.name(), null, new LeaseLane(listening.leaseLoops));
+            }
         }
     }
 

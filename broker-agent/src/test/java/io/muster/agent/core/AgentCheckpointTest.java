@@ -23,6 +23,7 @@ import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.excerpt.ExcerptTracker;
 import io.muster.rpc.v1.CheckpointResults;
 import io.muster.rpc.v1.CheckpointSave;
+import io.muster.rpc.v1.ExcerptScope;
 import io.muster.rpc.v1.SessionDown;
 import io.muster.rpc.v1.SessionUp;
 import java.util.List;
@@ -301,7 +302,7 @@ class AgentCheckpointTest {
         }
         rig.log.append(Record.newBuilder().setCheckpoints(rows).build());
         ExcerptTracker tracker = new ExcerptTracker(rig.log::image);
-        ExcerptTracker.Reader feed = tracker.read(ME, 0);
+        ExcerptTracker.Reader feed = tracker.read(ME, ExcerptScope.EXCERPT_SCOPE_WORK, 0);
         rig.apply(nextExcerpt(feed));
 
         tracker.applied(rig.log.change("orders", edit -> edit.leader(ME)));

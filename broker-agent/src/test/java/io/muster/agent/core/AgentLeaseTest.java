@@ -128,10 +128,9 @@ class AgentLeaseTest {
     @Test
     void ownershipSeenInvalidByTheApplicationStaysInvalidEvenIfTheRenewalWasOnlyJustTooLate() {
         AgentRig rig = new AgentRig().leading(1, ME);
-        rig.pass(500);
-        rig.pass(500);
+        rig.pass(1500);
         Ownership ownership = rig.owned();
-        rig.freeze(1600);
+        rig.freeze(1100);
         assertThat(ownership.isValid()).isFalse();
         rig.core.promised(rig.promise().build(), rig.nowNs);
         assertThat(ownership.isValid()).isFalse();

@@ -37,7 +37,7 @@ class AgentMajorityLeaseTest {
     @BeforeEach
     void nextRequest() {
         int before = rig.leaseRequests.size();
-        for (int ms = 0; ms < 500 && rig.leaseRequests.size() == before; ms++) {
+        for (int ms = 0; ms < 875 && rig.leaseRequests.size() == before; ms++) {
             rig.pass(1);
         }
         assertThat(rig.leaseRequests).hasSize(before + 1);
@@ -102,6 +102,7 @@ class AgentMajorityLeaseTest {
 
     @Test
     void alignedRenewalsAreNeverLateAndDoNotDrift() {
+        deliver(promise("a:a"));
         long offsetNs = 37 * MS;
         long firstNs = rig.core.alignedRenewalNs(offsetNs);
         assertThat(firstNs - sentNs).isBetween(400 * MS, 500 * MS);
@@ -111,6 +112,7 @@ class AgentMajorityLeaseTest {
         rig.core.renewEarly(firstNs + 3 * MS);
 
         assertThat(rig.leaseRequests).hasSize(1);
+        rig.core.promised(promise("a:a").build(), firstNs + 4 * MS);
         assertThat(rig.core.alignedRenewalNs(offsetNs)).isEqualTo(firstNs + 500 * MS);
     }
 

@@ -326,6 +326,7 @@ final class AgentRig implements AgentOutputs, AgentListener {
                         .setBrokerEpoch(epoch)
                         .setLogId(controllersLogId)
                         .setControllerEpoch(1)
+                        .setControllerId(0)
                         .setHeartbeatIntervalMs(500)
                         .addAllLeaderlessResources(leaderlessResources)
                         .setLeaseMs(2000))

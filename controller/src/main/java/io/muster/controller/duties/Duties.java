@@ -106,7 +106,7 @@ public final class Duties {
         releases.follow(applied, nowNs);
         recentFailures.follow(applied, nowNs);
         balance.follow(applied);
-        pace.follow(applied.delta(), nowNs);
+        pace.follow(applied, nowNs);
     }
 
     /** Does what is due. */

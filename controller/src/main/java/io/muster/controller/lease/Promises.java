@@ -62,7 +62,7 @@ public final class Promises {
     /** One broker epoch. */
     private static final class Holder {
         final long epoch;
-        long heardNs;
+        volatile long heardNs;
         volatile long promiseEndNs;
         /** It makes last saves if the quorum ends, and has not reported them as done. */
         boolean owesSaves;
@@ -215,6 +215,12 @@ public final class Promises {
         return answers;
     }
 
+    /** When the last request of that broker epoch arrived. Takes no lock. */
+    public OptionalLong heardNs(int broker, long epoch) {
+        Holder holder = holders.get(broker);
+        return holder != null && holder.epoch == epoch ? OptionalLong.of(holder.heardNs) : OptionalLong.empty();
+    }
+
     /** The brokers that may hold a lease and have no promise from this voter. They would lose it if another voter stopped. */
     public List<Integer> uncovered(MetadataImage image) {
         long nowNs = nanoClock.getAsLong();
@@ -318,6 +324,7 @@ public final class Promises {
         LeasePromise.Builder answer = LeasePromise.newBuilder()
                 .setLeaseMs(image.leases().terms().getLeaseMs())
                 .setRaftId(view.raftId())
+                .setVoterId(view.nodeId())
                 .setLogId(image.logId())
                 .setAppliedOffset(image.nextOffset());
         view.voterSets()

@@ -1,6 +1,7 @@
 package io.muster.controller.liveness;
 
 import io.muster.rpc.v1.AddressState;
+import java.util.OptionalLong;
 
 /**
  * What this controller knows of one broker's life, at one moment.
@@ -12,6 +13,7 @@ import io.muster.rpc.v1.AddressState;
  * @param address whether it is reachable at its advertised address; unspecified while that is not known
  * @param wasAddressVerified this process has answered at that address at some time
  * @param version the version of its software; empty without a session
+ * @param skippedNs when it last skipped a heartbeat, because that would have repeated its report
  */
 public record BrokerLiveness(
         long lastContactMs,
@@ -20,7 +22,8 @@ public record BrokerLiveness(
         boolean hasSession,
         AddressState address,
         boolean wasAddressVerified,
-        String version) {
-    public static final BrokerLiveness UNKNOWN =
-            new BrokerLiveness(-1, 0, false, false, AddressState.ADDRESS_STATE_UNSPECIFIED, false, "");
+        String version,
+        OptionalLong skippedNs) {
+    public static final BrokerLiveness UNKNOWN = new BrokerLiveness(
+            -1, 0, false, false, AddressState.ADDRESS_STATE_UNSPECIFIED, false, "", OptionalLong.empty());
 }

@@ -10,6 +10,7 @@ import io.muster.metadata.image.broker.Broker;
 import io.muster.task.PauseDetector;
 import java.util.Arrays;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -50,8 +51,13 @@ final class BrokerTracks {
 
     final FencingPace pace;
     final Overload overload = new Overload();
+    final RecentScan<OptionalLong> overloadNs = new RecentScan<>();
+    final RecentScan<Long> reached = new RecentScan<>();
     final MajorityLeases majority = new MajorityLeases(() -> image);
     final ReportPoller poller;
+    final Supplier<LivenessSettings> settings;
+    /** When the brokers at rest were last looked at; used by the liveness thread only. */
+    long refreshedNs;
 
     /** What the last scan wants changed; used by the decision loop only. */
     List<WithdrawLeases.Change> withdrawals = List.of();
@@ -64,6 +70,8 @@ final class BrokerTracks {
             Appends appends,
             ReportPoller poller) {
         this.poller = poller;
+        this.settings = settings;
+        this.refreshedNs = nowNs;
         this.epoch = epoch;
         this.image = image;
         waiting = new ConfirmationQueue<>(appends, epoch, () -> settings.get().heartbeatIntervalNs() / 2, nowNs);
@@ -147,7 +155,9 @@ final class BrokerTracks {
             BrokerTrack next = new BrokerTrack(after, nowNs, offset + 1);
             byId.put(after.id(), next);
             withoutSession.remove(after.id());
-            attention.set(true);
+            if (track != null) {
+                attention.set(true);
+            }
             return track;
         }
         synchronized (track) {
@@ -176,7 +186,10 @@ final class BrokerTracks {
                     track.nextProbeNs = nowNs;
                     withoutSession.put(track.id, track);
                 }
-                attention.set(true);
+                // The next scan is due before this broker's timeout, but a hold may end sooner.
+                if (hold.isActive() || !track.unhealthyReason.isEmpty()) {
+                    attention.set(true);
+                }
             }
         }
         return null;

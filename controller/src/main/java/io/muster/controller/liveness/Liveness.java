@@ -74,7 +74,8 @@ public final class Liveness {
         this.quorum = quorum;
         this.wakeLoop = wakeLoop;
         this.failures = new FailureDetector(term, settings, lossLimits);
-        this.sessions = new SessionRegistry(term, settings, signs.voters(), appends, addresses, wake, wakeLoop);
+        this.sessions =
+                new SessionRegistry(term, settings, quorum.own(), signs.voters(), appends, addresses, wake, wakeLoop);
     }
 
     /** For RPC threads. */
@@ -162,6 +163,10 @@ public final class Liveness {
         }
         tracks.pauses = BrokerTracks.pauseDetector(settings.get(), nowNs);
         HeartbeatAnswers.sendConfirmed(tracks);
+        if (nowNs - nextRefreshNs(tracks) >= 0) {
+            tracks.refreshedNs = nowNs;
+            HeartbeatAnswers.refresh(tracks, quorum.own());
+        }
         tracks.waiting.barrierIfNeeded(nowNs);
         prover.probe(tracks, nowNs);
         addresses.check(tracks, nowNs);
@@ -169,6 +174,11 @@ public final class Liveness {
             tracks.attention.set(true);
             wakeLoop.run();
         }
+    }
+
+    /** Somewhat less than an interval, so that it shares the wake-up of a poll. */
+    private long nextRefreshNs(BrokerTracks tracks) {
+        return tracks.refreshedNs + settings.get().heartbeatIntervalNs() * 3 / 4;
     }
 
     /** When {@link #tick} is due at the latest, if it is not woken. */
@@ -179,6 +189,7 @@ public final class Liveness {
             return pauseCheckNs;
         }
         long next = Math.min(pauseCheckNs, tracks.waiting.nextNs(nowNs));
+        next = Math.min(next, tracks.refreshedNs + settings.get().heartbeatIntervalNs());
         next = Math.min(next, Math.min(addresses.nextNs(tracks, nowNs), tracks.poller.nextNs(settings.get(), nowNs)));
         return Math.max(nowNs, Math.min(next, prover.nextNs(tracks, pauseCheckNs, nowNs)));
     }
@@ -193,6 +204,7 @@ public final class Liveness {
             return BrokerLiveness.UNKNOWN;
         }
         synchronized (track) {
+            track.followRest(quorum.own());
             long contact = track.heard ? Math.max(0, (nowNs - track.lastContactNs) / 1_000_000) : -1;
             long lease = track.isLive() ? Math.max(0, (tracks.majority.endNs(track) - nowNs) / 1_000_000) : 0;
             AddressState address = track.sink == null ? AddressState.ADDRESS_STATE_UNSPECIFIED : track.address.told;
@@ -203,7 +215,14 @@ public final class Liveness {
                             broker, track.epoch, nowNs - settings.get().leaseNs()))
                     .isPresent();
             return new BrokerLiveness(
-                    contact, lease, isConfirmed, track.sink != null, address, track.address.wasVerified, version);
+                    contact,
+                    lease,
+                    isConfirmed,
+                    track.sink != null,
+                    address,
+                    track.address.wasVerified,
+                    version,
+                    track.skippedNs);
         }
     }
 

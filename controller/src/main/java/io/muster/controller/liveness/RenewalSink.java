@@ -5,8 +5,12 @@ import io.muster.rpc.v1.RefusalCode;
 
 /** The controller's end of a broker's session. Called from the liveness thread and others; must not block. */
 public interface RenewalSink {
-    /** A heartbeat of this session was confirmed. */
-    void renewed(Renewal renewal);
+    /**
+     * A heartbeat of this session was confirmed, or one that the broker may skip would be by now. An answer is not sent twice.
+     *
+     * @return true if the broker may skip the next {@link Rest#SKIPS} heartbeats, counted from the confirmed one
+     */
+    boolean renewed(Renewal renewal);
 
     /** The version of the broker's software, as it says. */
     default String version() {

@@ -1,6 +1,7 @@
 package io.muster.controller.liveness;
 
 import io.muster.controller.confirm.Appends;
+import io.muster.controller.lease.Promises;
 import io.muster.log.v1.BrokerState;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.rpc.v1.RefusalCode;
@@ -19,6 +20,7 @@ public final class SessionRegistry {
 
     private final CurrentTerm term;
     private final Supplier<LivenessSettings> settings;
+    private final Promises promises;
     private final VoterSigns voters;
     private final Appends appends;
     private final AddressChecks addresses;
@@ -33,6 +35,7 @@ public final class SessionRegistry {
     SessionRegistry(
             CurrentTerm term,
             Supplier<LivenessSettings> settings,
+            Promises promises,
             VoterSigns voters,
             Appends appends,
             AddressChecks addresses,
@@ -40,6 +43,7 @@ public final class SessionRegistry {
             Runnable wakeLoop) {
         this.term = term;
         this.settings = settings;
+        this.promises = promises;
         this.voters = voters;
         this.appends = appends;
         this.addresses = addresses;
@@ -65,6 +69,7 @@ public final class SessionRegistry {
             track.sink = sink;
             track.waiting = 0;
             track.isConfirmed = false;
+            track.rest = null;
             track.lacksSession = false;
             track.proof = null;
             track.sessionEnd = SessionEnd.UNKNOWN;
@@ -97,6 +102,7 @@ public final class SessionRegistry {
             if (track.sink != sink) {
                 return;
             }
+            track.followRest(promises);
             track.sink = null;
             track.sessionEnd = how;
             if (how == SessionEnd.ABANDONED) {
@@ -148,6 +154,7 @@ public final class SessionRegistry {
             if (track.sink != sink) {
                 return false;
             }
+            track.followRest(promises);
             track.checkGap(arrivalNs, settings.get());
             track.contact(arrivalNs);
             addresses.heard(tracks, track);

@@ -194,6 +194,11 @@ public final class DecisionLoop implements Submitter, DutyQueue {
         LOG.info("This node is the controller in epoch {}, from offset {}.", epoch, image.nextOffset());
     }
 
+    @Override
+    public boolean hasPiecesWaiting() {
+        return queue.hasRest();
+    }
+
     public void onNotLeading(String why) {
         Leadership ended = leadership;
         if (ended == null) {

@@ -219,8 +219,10 @@ public final class ObservedStatus {
         if (report == null || !hasReported) {
             report = BrokerReport.empty(-1, startNs);
         }
-        boolean isSilent = grants != null && nowNs - report.heardNs() > leaseNs.getAsLong();
         BrokerLiveness life = liveness.apply(id, nowNs);
+        long silenceNs =
+                Math.min(nowNs - report.heardNs(), nowNs - life.skippedNs().orElse(report.heardNs()));
+        boolean isSilent = grants != null && silenceNs > leaseNs.getAsLong();
         return new ObservedBroker(
                 id,
                 report,

@@ -44,6 +44,9 @@ final class BrokerStateChanges {
     private volatile int heartbeatsToSkip;
 
     private volatile int stateChangeFailures;
+    /** The last heartbeat has asked for a change. */
+    private volatile boolean hasAsked;
+
     private volatile boolean wantsToStop;
     private volatile boolean mayStop;
     private volatile boolean saidFarewell;
@@ -70,8 +73,14 @@ final class BrokerStateChanges {
         return wantsToStop || saidFarewell;
     }
 
+    /** False while a repetition of the last heartbeat might ask for a change. */
+    boolean isSettled() {
+        return !hasAsked && heartbeatsToSkip == 0;
+    }
+
     /** Submits what the heartbeat asks for the broker's state. */
     void request(Heartbeat heartbeat) {
+        hasAsked = heartbeatsToSkip > 0;
         if (heartbeat.hasEndpoints() && heartbeatsToSkip == 0) {
             changeState(new AnnounceEndpoints(
                     broker, epoch, heartbeat.getEndpoints().getEndpointsMap()));
@@ -111,6 +120,7 @@ final class BrokerStateChanges {
     }
 
     private void changeState(Command<Boolean> command) {
+        hasAsked = true;
         if (!stateChangeUnderWay.compareAndSet(false, true)) {
             return;
         }

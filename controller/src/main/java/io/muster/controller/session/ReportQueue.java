@@ -140,6 +140,10 @@ final class ReportQueue {
         bytes = 0;
     }
 
+    synchronized boolean isEmpty() {
+        return waiting.isEmpty() && underWay == null && overtaking == null;
+    }
+
     /** Brings what waits, if its turn has come. */
     void bring() {
         start(takeNext());

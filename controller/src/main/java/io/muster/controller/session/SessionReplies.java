@@ -44,6 +44,7 @@ final class SessionReplies {
                         .setProtocol(PeerVersion.PROTOCOL)
                         .setLogId(context.image().logId())
                         .setControllerEpoch(context.controller().epoch())
+                        .setControllerId(context.controller().controllerId())
                         .setEpochStart(context.controller().epochStart())
                         .setHeartbeatIntervalMs(settings.heartbeatIntervalMs())
                         .addAllLeaderlessResources(leaderlessResources())
@@ -66,18 +67,16 @@ final class SessionReplies {
     }
 
     /** @param answer to the broker's reports */
-    void renewed(Renewal renewal, boolean mayStop, LeaseRenewal.Builder answer) {
+    LeaseRenewal.Builder renewal(Renewal renewal, boolean mayStop, LeaseRenewal.Builder answer) {
         SessionSettings settings = context.settings();
-        send(SessionDown.newBuilder()
-                .setRenewal(answer.setSequence(renewal.sequence())
-                        .setState(renewal.state())
-                        .setCommittedOffset(renewal.committedOffset())
-                        .setMayStop(mayStop)
-                        .setAddress(renewal.address())
-                        .setSessionTimeoutMs(settings.sessionTimeoutMs())
-                        .setHeartbeatIntervalMs(settings.heartbeatIntervalMs())
-                        .setReleaseTimeoutMs(settings.releaseTimeoutMs()))
-                .build());
+        return answer.setSequence(renewal.sequence())
+                .setState(renewal.state())
+                .setCommittedOffset(renewal.committedOffset())
+                .setMayStop(mayStop)
+                .setAddress(renewal.address())
+                .setSessionTimeoutMs(settings.sessionTimeoutMs())
+                .setHeartbeatIntervalMs(settings.heartbeatIntervalMs())
+                .setReleaseTimeoutMs(settings.releaseTimeoutMs());
     }
 
     /** Sends the last message and closes the stream. Only for the caller that {@link #markOver} has answered with true. */

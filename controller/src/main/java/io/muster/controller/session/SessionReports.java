@@ -13,6 +13,7 @@ import io.muster.rpc.v1.RefusalCode;
 import io.muster.rpc.v1.ReplicaPosition;
 import io.muster.rpc.v1.SessionDown;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * and its checkpoints to the {@link CheckpointQueue}. It keeps the last status, because a heartbeat carries only the parts that changed.
  * All of it ends with the session; after a failover the broker reports it again.
  *
- * <p>The session's messages call it one at a time. Any thread may call {@link #answer} and {@link #close}.
+ * <p>The session's messages call it one at a time. Any thread may call {@link #answer}, {@link #isSettled} and {@link #close}.
  */
 final class SessionReports {
     private final SessionContext context;
@@ -31,7 +32,7 @@ final class SessionReports {
     private final ReportQueue queue;
     private final CheckpointQueue.Sender checkpoints;
     /** Null before the first heartbeat. */
-    private @Nullable BrokerReport status;
+    private volatile @Nullable BrokerReport status;
 
     /** The answer to the last report of resources that the broker has never served. */
     private volatile LeaseRenewal verdicts = LeaseRenewal.getDefaultInstance();
@@ -69,7 +70,8 @@ final class SessionReports {
                         heartbeat.getFailedLeadsList(),
                         heartbeat.getBecameUnreadyList(),
                         heartbeat.getSucceededLate());
-        BrokerReport report = (status == null ? BrokerReport.empty(epoch, nowNs) : status).with(heartbeat, nowNs);
+        BrokerReport report = Objects.requireNonNullElseGet(status, () -> BrokerReport.empty(epoch, nowNs))
+                .with(heartbeat, nowNs);
         if (!report.fits(context.image())) {
             return Optional.of(new SessionRefusal(
                     RefusalCode.OVERLOADED, "Broker " + broker + " reports far more replicas than the cluster has."));
@@ -132,6 +134,12 @@ final class SessionReports {
     /** Returns false if too many checkpoints are queued. */
     boolean save(List<CheckpointSave> saves) {
         return checkpoints.add(saves);
+    }
+
+    /** False while another heartbeat would have an effect, even if it reported nothing. */
+    boolean isSettled() {
+        BrokerReport last = status;
+        return last != null && !last.awaitsVerdict() && queue.isEmpty();
     }
 
     /** The part of a renewal that answers the reports. */

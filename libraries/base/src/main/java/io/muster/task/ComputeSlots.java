@@ -21,6 +21,9 @@ public final class ComputeSlots {
     public static final ComputeSlots SHARED =
             new ComputeSlots(Math.max(SLOTS_MIN, Runtime.getRuntime().availableProcessors()), System::nanoTime);
 
+    /** For the short turns of the agents. They get more slots than bulk work, which takes one of each kind. */
+    public static final ComputeSlots TURNS = new ComputeSlots(2 * SHARED.slots, System::nanoTime);
+
     private final int slots;
     private final LongSupplier clock;
     private final Set<Slot> waiting = new LinkedHashSet<>();

@@ -98,6 +98,6 @@ public final class Leases {
     }
 
     private Leases clear(int broker) {
-        return new Leases(terms, termsOffset, withdrawals.without(broker));
+        return withdrawals.containsKey(broker) ? new Leases(terms, termsOffset, withdrawals.without(broker)) : this;
     }
 }

@@ -8,9 +8,12 @@ import io.muster.log.v1.Excerpt;
 import io.muster.log.v1.Record;
 import io.muster.log.v1.RevocationRecord;
 import io.muster.log.v1.StateKind;
+import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.image.broker.CodeTags;
 import io.muster.metadata.image.excerpt.ExcerptTracker;
 import io.muster.metadata.image.excerpt.ExcerptWriter;
 import io.muster.metadata.image.resource.Resource;
+import io.muster.rpc.v1.ExcerptScope;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -30,13 +33,19 @@ class ExcerptTest {
     /** A broker that reads now and then. */
     private final class Follower {
         final int broker;
+        final ExcerptScope scope;
         MetadataImage image = MetadataImage.EMPTY;
         ExcerptTracker.Reader reader;
         private @Nullable ExcerptLoader loader;
 
         Follower(int broker) {
+            this(broker, ExcerptScope.EXCERPT_SCOPE_UNSPECIFIED);
+        }
+
+        Follower(int broker, ExcerptScope scope) {
+            this.scope = scope;
             this.broker = broker;
-            this.reader = board.read(broker, image.nextOffset());
+            this.reader = board.read(broker, scope, image.nextOffset());
         }
 
         /** Reads everything; returns the steps. */
@@ -63,7 +72,7 @@ class ExcerptTest {
 
         void connectAgain() {
             reader.close();
-            reader = board.read(broker, image.nextOffset());
+            reader = board.read(broker, scope, image.nextOffset());
             loader = null;
         }
 
@@ -264,7 +273,7 @@ class ExcerptTest {
     @Test
     void anEmptyLogHasNoExcerpt() {
         ExcerptTracker empty = new ExcerptTracker(() -> MetadataImage.EMPTY);
-        assertThat(empty.read(1, 0).hasNext()).isFalse();
+        assertThat(empty.read(1, ExcerptScope.EXCERPT_SCOPE_WORK, 0).hasNext()).isFalse();
     }
 
     @Test
@@ -276,5 +285,52 @@ class ExcerptTest {
                 .hasMessageContaining("excerpt");
         Excerpt changes = Excerpt.getDefaultInstance();
         assertThatThrownBy(() -> new ExcerptLoader(cluster.image(), changes)).isInstanceOf(InvariantViolation.class);
+    }
+
+    private static List<Integer> brokersOf(Follower follower) {
+        follower.read();
+        return follower.image.brokerStream().map(Broker::id).toList();
+    }
+
+    @Test
+    void aBrokerGetsOnlyTheBrokersThatItsWorkNeeds() {
+        Follower follower = new Follower(1, ExcerptScope.EXCERPT_SCOPE_WORK);
+        apply(cluster.resource("stateless", new int[] {1, 2}));
+        assertThat(brokersOf(follower)).containsExactly(1);
+
+        Record.Builder log = cluster.resource("log", new int[] {3, 1}).toBuilder();
+        log.getResourceBuilder()
+                .setStateKind(StateKind.STATE_DURABLE)
+                .getFailuresBuilder()
+                .setReplicated(true)
+                .setMinReady(1);
+        apply(log.build());
+        assertThat(brokersOf(follower)).containsExactly(1, 3);
+
+        apply(ImageFixture.broker(77, "new"));
+        assertThat(follower.reader.next().getChunksList()).isEmpty();
+        follower.connectAgain();
+        assertThat(brokersOf(follower)).containsExactly(1, 3);
+
+        Record.Builder job = cluster.resource("job", new int[] {1}).toBuilder();
+        job.getResourceBuilder().putAllRequiredTags(CodeTags.of("job"));
+        apply(job.build());
+        follower.read();
+        apply(ImageFixture.broker(78, "newer"));
+        follower.read();
+        follower.check();
+    }
+
+    @Test
+    void aWatcherOfTheMembersGetsEachBrokerAtOnceAndNoPartition() {
+        apply(cluster.resource("orders", new int[] {1, 2}));
+        Follower follower = new Follower(1, ExcerptScope.EXCERPT_SCOPE_BROKERS);
+        follower.read();
+        apply(ImageFixture.broker(77, "new"), cluster.resource("more", new int[] {1}));
+        assertThat(follower.reader.isUrgent()).isTrue();
+        follower.read();
+        assertThat(follower.image.brokers())
+                .containsExactlyElementsOf(cluster.image().brokers());
+        assertThat(follower.image.partitionCount()).isZero();
     }
 }

@@ -60,6 +60,8 @@ public final class ControllerLink {
     private long brokerEpoch = -1;
     /** Of the controller of the last session, or of a later one that has announced itself. */
     private long controllerEpoch;
+    /** Of the open session; -1 if that is not known. */
+    private volatile int controllerId = -1;
     /** The epoch of the last announcement. */
     private long announcedEpoch = -1;
 
@@ -201,6 +203,7 @@ public final class ControllerLink {
     }
 
     private void close() {
+        controllerId = -1;
         session.close();
         probe.stop();
     }
@@ -237,6 +240,7 @@ public final class ControllerLink {
         }
         brokerEpoch = answer.getBrokerEpoch();
         controllerEpoch = answer.getControllerEpoch();
+        controllerId = answer.hasControllerId() ? answer.getControllerId() : -1;
         session.registered(answer.getHeartbeatIntervalMs(), nowNs);
         if (answer.getRelayedTo().isEmpty()) {
             unreachable.clear();
@@ -402,6 +406,11 @@ public final class ControllerLink {
         return theirs >= known;
     }
 
+    /** The node id of the controller of the open session; -1 if that is not known. */
+    public int controllerId() {
+        return controllerId;
+    }
+
     // ---- heartbeats
 
     /** Where clients reach the application, as it says. */
@@ -417,7 +426,12 @@ public final class ControllerLink {
         return nowNs >= session.nextHeartbeatNs(urgent);
     }
 
-    public synchronized void send(Heartbeat.Builder heartbeat, long nowNs) {
+    public synchronized void send(Heartbeat.Builder heartbeat, boolean isUrgent, LeaseRequests leases, long nowNs) {
+        heartbeat.setIdle(!isUrgent && IdleHeartbeats.isIdle(heartbeat));
+        if (session.skip(heartbeat, sinceNs -> leases.hasPromised(controllerId, sinceNs), nowNs)) {
+            searchFromNs = nowNs + session.responseTimeoutNs();
+            return;
+        }
         lastHeartbeat = Heartbeat.newBuilder()
                 .setBrokerEpoch(heartbeat.getBrokerEpoch())
                 .setAppliedOffset(heartbeat.getAppliedOffset())
@@ -444,8 +458,11 @@ public final class ControllerLink {
      * @return false if the confirmation is to be ignored
      */
     public synchronized boolean confirmed(LeaseRenewal renewal, long nowNs) {
-        boolean isNew = session.confirmed(renewal.getSequence(), nowNs);
+        boolean isRepeated = session.isAnsweredAgain(renewal.getSequence());
+        boolean isNew = isRepeated || session.confirmed(renewal.getSequence(), nowNs);
         if (isNew) {
+            // A changed answer allows no further skips: the controller counts them from the heartbeat.
+            session.maySkip(isRepeated ? 0 : renewal.getMaySkip());
             finder.succeeded();
             searchFromNs = nowNs + session.responseTimeoutNs();
             if (!isRelayed()) {

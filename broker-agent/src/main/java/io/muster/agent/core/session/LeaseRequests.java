@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +48,10 @@ public final class LeaseRequests {
     private long lastSentNs = Nanos.NEVER;
     private @Nullable Renewal newest;
     private boolean isSending;
+    /** How long the newest renewal took. */
+    private long roundTripNs;
+    /** When each voter last made a promise, by node id. */
+    private final Map<Integer, Long> promisedNs = new HashMap<>();
 
     public LeaseRequests(AgentSettings settings, AgentOutputs outputs) {
         this.outputs = outputs;
@@ -79,15 +84,46 @@ public final class LeaseRequests {
 
     /** When the next request is due. The interval comes from the session, so it may be stale after the lease has changed. */
     public synchronized long nextNs(long intervalNs) {
-        return isSending
-                ? lastSentNs + (newest == null ? intervalNs : Math.min(intervalNs, newest.lengthNs() / 2))
-                : Nanos.NEVER;
+        return isSending ? Math.max(regularNs(intervalNs), heldUntilNs(intervalNs)) : Nanos.NEVER;
+    }
+
+    private long regularNs(long intervalNs) {
+        return lastSentNs + (newest == null ? intervalNs : Math.min(intervalNs, newest.lengthNs() / 2));
+    }
+
+    /**
+     * A routine request waits behind one that no majority has granted yet, because it would only lengthen the same queue. The next lease
+     * still follows without a gap if the round trip grows to the longest supported one, or if the unanswered request is lost at the last round trip.
+     */
+    private long heldUntilNs(long intervalNs) {
+        if (newest == null || pending.isEmpty()) {
+            return Long.MIN_VALUE;
+        }
+        return Math.min(
+                lastSentNs + 2 * intervalNs - intervalNs / 4,
+                newest.sentAtNs() + newest.lengthNs() - roundTripNs - intervalNs);
+    }
+
+    /** True if a request would be due, but waits behind the previous one. */
+    public synchronized boolean isHeld(long intervalNs, long nowNs) {
+        return isSending && nowNs >= regularNs(intervalNs) - intervalNs / 2 && nowNs < heldUntilNs(intervalNs);
     }
 
     public void sendIfDue(long intervalNs, long nowNs) {
+        sendIf(() -> nowNs >= nextNs(intervalNs), nowNs);
+    }
+
+    /** Sends the next request if it is due within half an interval, unless it is held for longer than {@code earlyNs}. */
+    public void sendEarly(long intervalNs, long earlyNs, long nowNs) {
+        sendIf(
+                () -> nowNs + intervalNs / 2 >= regularNs(intervalNs) && nowNs + earlyNs >= heldUntilNs(intervalNs),
+                nowNs);
+    }
+
+    private void sendIf(BooleanSupplier isDue, long nowNs) {
         LeaseRequest due;
         synchronized (this) {
-            if (nowNs < nextNs(intervalNs)) {
+            if (!isSending || !isDue.getAsBoolean()) {
                 return;
             }
             due = nextRequest(nowNs);
@@ -95,15 +131,14 @@ public final class LeaseRequests {
         outputs.requestLease(due);
     }
 
+    /** True if that voter has made a promise since then. */
+    public synchronized boolean hasPromised(int voter, long sinceNs) {
+        return promisedNs.getOrDefault(voter, Long.MIN_VALUE) >= sinceNs;
+    }
+
     /** Sends a request now if the voters lack the data stamp: a broker that stops may not get to the next one. */
     public void sendNewStamp(long nowNs) {
-        boolean isNew;
-        synchronized (this) {
-            isNew = stamp.value().orElse(0) != request.getDataStamp();
-        }
-        if (isNew) {
-            sendIfDue(0, nowNs);
-        }
+        sendIf(() -> stamp.value().orElse(0) != request.getDataStamp(), nowNs);
     }
 
     /** Notes whether the voter is exiting. Returns true if that has changed {@link #quorumEnds}. */
@@ -127,9 +162,7 @@ public final class LeaseRequests {
             isNew = hasReleased && !request.getHasReleased();
             request.setHasReleased(hasReleased);
         }
-        if (isNew) {
-            sendIfDue(0, nowNs);
-        }
+        sendIf(() -> isNew, nowNs);
     }
 
     private LeaseRequest nextRequest(long nowNs) {
@@ -153,7 +186,10 @@ public final class LeaseRequests {
      * @param generation the generation of the quorum that this broker follows
      * @param onRenewal called if the answer completes a majority, before {@link #start} can invalidate it
      */
-    public synchronized void count(LeasePromise answer, long generation, Consumer<Renewal> onRenewal) {
+    public synchronized void count(LeasePromise answer, long generation, long nowNs, Consumer<Renewal> onRenewal) {
+        if (answer.getLeaseMs() > 0) {
+            promisedNs.put(answer.getVoterId(), nowNs);
+        }
         Pending asked = pending.get(answer.getSequence());
         if (asked == null
                 || answer.getLeaseMs() <= 0
@@ -174,6 +210,7 @@ public final class LeaseRequests {
         }
         pending.headMap(answer.getSequence(), true).clear();
         newest = new Renewal(asked.sentAtNs(), Nanos.ofMillis(leaseMs), offset);
+        roundTripNs = nowNs - asked.sentAtNs();
         onRenewal.accept(newest);
     }
 

@@ -17,6 +17,7 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongPredicate;
 import java.util.random.RandomGenerator;
 
 /**
@@ -51,6 +52,7 @@ final class Session {
     private long deadlineNs = Nanos.NEVER;
     private volatile long intervalNs;
     private long sequence;
+    private IdleHeartbeats idle = new IdleHeartbeats();
     private boolean saidFarewell;
 
     private long lastHeartbeatNs;
@@ -168,6 +170,7 @@ final class Session {
             intervalNs = Nanos.ofMillis(heartbeatIntervalMs);
         }
         sequence = 0;
+        idle = new IdleHeartbeats();
         saidFarewell = false;
         unanswered.clear();
         lastHeartbeatNs = nowNs - GAP_NS;
@@ -192,7 +195,38 @@ final class Session {
         return urgent ? Math.min(nextHeartbeatNs, lastHeartbeatNs + GAP_NS) : nextHeartbeatNs;
     }
 
+    /**
+     * Skips a regular heartbeat if the controller allows it, and its voter has made a promise since the previous one.
+     *
+     * @return false if it must be sent
+     */
+    boolean skip(Heartbeat.Builder heartbeat, LongPredicate hasPromisedSince, long nowNs) {
+        if (!hasPromisedSince.test(lastHeartbeatNs)) {
+            if (idle.hasSkipped()) {
+                deadlineNs = lastHeartbeatNs + responseTimeoutNs(); // as if the skipped one were unanswered
+            }
+            return false;
+        }
+        if (!idle.skip(heartbeat)) {
+            return false;
+        }
+        lastHeartbeatNs = nowNs;
+        nextHeartbeatNs = nowNs + intervalNs;
+        return true;
+    }
+
+    /** Whether the answer repeats that to the last heartbeat, as it does if something changes while heartbeats may be skipped. */
+    boolean isAnsweredAgain(long answeredSequence) {
+        return answeredSequence == sequence && sequence > 0 && unanswered.isEmpty();
+    }
+
+    /** Has no effect unless the last heartbeat was answered. */
+    void maySkip(int heartbeats) {
+        idle.allow(unanswered.isEmpty() ? heartbeats : 0);
+    }
+
     void send(Heartbeat.Builder heartbeat, long nowNs) {
+        idle.sent(heartbeat);
         sequence++;
         if (unanswered.size() == MAX_UNANSWERED) {
             unanswered.removeFirst();

@@ -79,10 +79,10 @@ public final class FeedService extends FeedServiceGrpc.FeedServiceImplBase imple
         Watcher watcher = request.hasExcerptFor()
                 ? new ExcerptWatcher(
                         name,
-                        ring.excerpts().read(request.getExcerptFor(), request.getFromOffset()),
+                        ring.excerpts().read(request.getExcerptFor(), request.getScope(), request.getFromOffset()),
                         call,
                         backlog,
-                        ring.excerpts()::brokerCount,
+                        ring.excerpts()::readerCount,
                         nanoClock)
                 : new LogWatcher(name, request.getFromOffset(), format, ring, call, snapshots, backlog, nanoClock);
         if (request.hasMark()) {

@@ -38,7 +38,8 @@ public final class RouteBoard implements FeedListener, RouteSource, AutoCloseabl
         return new ImageRoutes(image);
     }
 
-    MetadataImage image() {
+    /** The image of these routes. */
+    public MetadataImage image() {
         return image;
     }
 

@@ -26,7 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -73,10 +72,19 @@ public final class NodeSurvey {
             throw new ConnectionFailure(problem, first.stream().anyMatch(Inspection::mayRequireTls))
                     .toError(ErrorCode.UNAVAILABLE, ConnectionFailure.SET_BOOTSTRAP);
         }
-        nodes.forEach(node -> node.getPeersMap().forEach((listener, id) -> known.merge(listener, id, Math::max)));
-        Set<String> others = new TreeSet<>(known.keySet());
-        nodes.forEach(node -> others.remove(node.getListener()));
-        inspect(others, InspectNodeRequest.getDefaultInstance()).forEach(other -> nodes.add(other.status()));
+        Set<String> asked = nodes.stream().map(NodeStatus::getListener).collect(Collectors.toCollection(HashSet::new));
+        // A broker knows few other brokers, but it knows voters, which know all.
+        for (int round = 0; round < 2; round++) {
+            nodes.forEach(node -> node.getPeersMap().forEach((listener, id) -> known.merge(listener, id, Math::max)));
+            boolean hasVoter = nodes.stream().anyMatch(node -> node.getLogId() != 0);
+            List<String> others = known.keySet().stream().filter(asked::add).toList();
+            inspect(
+                            others,
+                            InspectNodeRequest.newBuilder()
+                                    .setWithPeers(!hasVoter)
+                                    .build())
+                    .forEach(other -> nodes.add(other.status()));
+        }
         return merged(nodes, known);
     }
 

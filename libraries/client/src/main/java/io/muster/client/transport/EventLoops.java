@@ -6,6 +6,7 @@ import io.muster.netty.NativeTransport;
 import io.muster.security.Identity;
 import io.muster.shaded.io.grpc.netty.InternalNettyChannelBuilder;
 import io.muster.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.muster.shaded.io.netty.channel.Channel;
 import io.muster.shaded.io.netty.channel.EventLoopGroup;
 import io.muster.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.muster.shaded.io.netty.channel.ServerChannel;
@@ -27,12 +28,16 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /** One user's reference to event loops for listeners and channels. The loops end after the last reference is closed. Thread-safe. */
 public final class EventLoops implements AutoCloseable {
+    /** The flow control window of a connection for leases. No other client has this one, so a voter recognizes the connection by it. */
+    public static final int LEASE_WINDOW_BYTES = 65_537;
+
     private static final boolean EPOLL = NativeTransport.isAvailable();
     private static final int SHARED_THREADS = 2;
 
@@ -52,18 +57,22 @@ public final class EventLoops implements AutoCloseable {
          * For lease renewals. After a failover, the members of a JVM reopen their sessions and feeds at once, which keeps {@link #loops}
          * busy for longer than a lease.
          */
-        final EventLoopGroup leaseLoops;
+        final LeaseLoops leaseLoops;
 
         int users;
 
-        Group(EventLoopGroup loops, EventLoopGroup leaseLoops) {
+        Group(EventLoopGroup loops, String leaseName) {
             this.loops = loops;
-            this.leaseLoops = leaseLoops;
+            this.leaseLoops = new LeaseLoops(number -> loops(1, () -> leaseName + number));
         }
 
-        static EventLoopGroup loops(int threads, String name) {
+        static EventLoopGroup loops(int threads, String prefix) {
             AtomicInteger count = new AtomicInteger();
-            ThreadFactory factory = task -> SharedThreads.shared(Threads.daemon(name + count.incrementAndGet(), task));
+            return loops(threads, () -> prefix + count.incrementAndGet());
+        }
+
+        private static EventLoopGroup loops(int threads, Supplier<String> names) {
+            ThreadFactory factory = task -> SharedThreads.shared(Threads.daemon(names.get(), task));
             return new MultiThreadIoEventLoopGroup(
                     threads, factory, EPOLL ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
         }
@@ -73,9 +82,7 @@ public final class EventLoops implements AutoCloseable {
         }
 
         Stream<EventExecutor> executors() {
-            return Stream.of(loops, leaseLoops)
-                    .distinct()
-                    .flatMap(each -> StreamSupport.stream(each.spliterator(), false));
+            return Stream.concat(StreamSupport.stream(loops.spliterator(), false), leaseLoops.all());
         }
     }
 
@@ -87,16 +94,15 @@ public final class EventLoops implements AutoCloseable {
     /** The loops that all members of this JVM share. */
     public static synchronized EventLoops shared() {
         if (shared == null || !shared.isWhole()) {
-            shared = new Group(
-                    Group.loops(SHARED_THREADS, "muster-io-"), Group.loops(SHARED_THREADS, "muster-lease-io-"));
+            shared = new Group(Group.loops(SHARED_THREADS, "muster-io-"), "muster-lease-io-");
         }
         return new EventLoops(shared);
     }
 
-    /** Loops for a listener that serves a whole cluster, one for each of {@link SharedThreads#PROCESSORS}. */
+    /** Loops for a listener that serves a whole cluster, one for each of {@link SharedThreads#PROCESSORS}, and others for its leases. */
     public static synchronized EventLoops dedicated() {
         EventLoopGroup loops = Group.loops(SharedThreads.PROCESSORS, "muster-rpc-io-");
-        return new EventLoops(new Group(loops, loops));
+        return new EventLoops(new Group(loops, "muster-lease-rpc-"));
     }
 
     /** The loops; valid until this is closed. */
@@ -104,9 +110,14 @@ public final class EventLoops implements AutoCloseable {
         return group.loops;
     }
 
+    /** The loops for lease renewals. */
+    public LeaseLoops leaseLoops() {
+        return group.leaseLoops;
+    }
+
     /** One of the loops for lease renewals. */
     public Executor leaseLoop() {
-        return group.leaseLoops.next();
+        return group.leaseLoops.next().events();
     }
 
     /** Every loop, including those for leases. */
@@ -125,14 +136,15 @@ public final class EventLoops implements AutoCloseable {
     }
 
     /** Makes a channel run on these loops. A fixed window saves the ping with which gRPC measures the link after each message. */
-    private static ManagedChannelBuilder<?> hosted(ManagedChannelBuilder<?> builder, EventLoopGroup loops) {
+    private ManagedChannelBuilder<?> hosted(ManagedChannelBuilder<?> builder, boolean isForLeases) {
         if (builder instanceof NettyChannelBuilder netty) {
-            netty.eventLoopGroup(loops)
-                    .channelFactory(
-                            () -> HeapBuffers.readingToHeap(EPOLL ? new EpollSocketChannel() : new NioSocketChannel()))
+            LeaseLoops.Loop lease = isForLeases ? group.leaseLoops.next() : null;
+            netty.eventLoopGroup(lease == null ? group.loops : lease.events())
+                    .channelFactory(() -> lease == null ? newConnection() : lease.count(newConnection()))
                     .executor(SharedThreads.BLOCKING)
                     .offloadExecutor(SharedThreads.BLOCKING)
-                    .flowControlWindow(NettyChannelBuilder.DEFAULT_FLOW_CONTROL_WINDOW);
+                    .flowControlWindow(
+                            isForLeases ? LEASE_WINDOW_BYTES : NettyChannelBuilder.DEFAULT_FLOW_CONTROL_WINDOW);
             // Otherwise gRPC searches the class path for OpenCensus each time that it builds a channel.
             InternalNettyChannelBuilder.setStatsEnabled(netty, false);
             InternalNettyChannelBuilder.setTracingEnabled(netty, false);
@@ -140,12 +152,16 @@ public final class EventLoops implements AutoCloseable {
         return builder;
     }
 
-    /** {@code channels}, running on these loops. */
-    public Channels hosting(Channels channels) {
-        return hosting(channels, group.loops);
+    private static Channel newConnection() {
+        return HeapBuffers.readingToHeap(EPOLL ? new EpollSocketChannel() : new NioSocketChannel());
     }
 
-    private Channels hosting(Channels channels, EventLoopGroup loops) {
+    /** {@code channels}, running on these loops. */
+    public Channels hosting(Channels channels) {
+        return hosting(channels, false);
+    }
+
+    private Channels hosting(Channels channels, boolean isForLeases) {
         return new Channels() {
             @Override
             public ManagedChannelBuilder<?> to(String endpoint) {
@@ -154,12 +170,12 @@ public final class EventLoops implements AutoCloseable {
                 // A lookup would take a thread, and IPv4 has one spelling, which TLS can check.
                 return literal instanceof Inet4Address
                         ? to(literal, where.port())
-                        : hosted(channels.to(endpoint), loops);
+                        : hosted(channels.to(endpoint), isForLeases);
             }
 
             @Override
             public ManagedChannelBuilder<?> to(InetAddress address, int port) {
-                return hosted(channels.to(address, port), loops);
+                return hosted(channels.to(address, port), isForLeases);
             }
 
             @Override
@@ -174,7 +190,7 @@ public final class EventLoops implements AutoCloseable {
 
             @Override
             public Channels forLeases() {
-                return hosting(channels, group.leaseLoops);
+                return hosting(channels, true);
             }
         };
     }

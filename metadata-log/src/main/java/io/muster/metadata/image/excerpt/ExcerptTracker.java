@@ -6,12 +6,17 @@ import io.muster.metadata.image.ImageDelta;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
-import java.util.ArrayList;
+import io.muster.metadata.image.broker.CodeTags;
+import io.muster.rpc.v1.ExcerptScope;
+import java.util.Arrays;
 import java.util.HashMap;
-import java.util.List;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.IntIterator;
 
 /** Tracks pending image changes for each broker that reads excerpts. Changes are coalesced, so a slow reader costs no more than a fast one: it receives only the latest state. Thread-safe. */
 public final class ExcerptTracker {
@@ -19,7 +24,13 @@ public final class ExcerptTracker {
     /** The image that the readers' pending changes lead to. */
     private @Nullable MetadataImage image;
 
-    private final Map<Integer, List<Reader>> readers = new HashMap<>();
+    private final Set<Reader> readers = new LinkedHashSet<>();
+    /** The readers that get a broker's partitions. */
+    private final Map<Integer, Set<Reader>> ofWork = new HashMap<>();
+    /** The readers that get a broker's record, but not those of all brokers. */
+    private final Map<Integer, Set<Reader>> ofRecord = new HashMap<>();
+
+    private final Set<Reader> ofAllRecords = new LinkedHashSet<>();
 
     /** @param newest supplies the voter's image until the first change arrives */
     public ExcerptTracker(Supplier<MetadataImage> newest) {
@@ -42,11 +53,11 @@ public final class ExcerptTracker {
     /** Replaces the image; every reader then receives a full excerpt. */
     public synchronized void replaced(MetadataImage loaded) {
         image = loaded;
-        readers.values().forEach(same -> same.forEach(Reader::reset));
+        readers.forEach(Reader::reset);
     }
 
-    /** The number of brokers that read excerpts here. */
-    public synchronized int brokerCount() {
+    /** The number of open readers. */
+    public synchronized int readerCount() {
         return readers.size();
     }
 
@@ -68,15 +79,17 @@ public final class ExcerptTracker {
                 markDirty(after.partitionAt(slot), null);
             }
         }
-        for (List<Reader> same : readers.values()) {
-            for (Reader reader : same) {
-                for (ImageDelta.BrokerChange change : delta.brokers()) {
-                    reader.markDirty(change);
-                }
-                delta.altered().forEach(resource -> reader.changes.alteredResources.add(resource.id()));
-                delta.removed().forEach(resource -> reader.changes.removedResources.add(resource.id()));
+        for (ImageDelta.BrokerChange change : delta.brokers()) {
+            Broker either = change.after() == null ? change.before() : change.after();
+            if (either != null) {
+                ofAllRecords.forEach(reader -> reader.brokerChanged(either.id()));
+                ofRecord.getOrDefault(either.id(), Set.of()).forEach(reader -> reader.brokerChanged(either.id()));
             }
         }
+        delta.altered()
+                .forEach(resource -> readers.forEach(reader -> reader.changes.alteredResources.add(resource.id())));
+        delta.removed()
+                .forEach(resource -> readers.forEach(reader -> reader.changes.removedResources.add(resource.id())));
     }
 
     /**
@@ -104,8 +117,16 @@ public final class ExcerptTracker {
         }
     }
 
-    private List<Reader> readersOf(int broker) {
-        return readers.getOrDefault(broker, List.of());
+    private Set<Reader> readersOf(int broker) {
+        return ofWork.getOrDefault(broker, Set.of());
+    }
+
+    private static void add(Map<Integer, Set<Reader>> index, int broker, Reader reader) {
+        index.computeIfAbsent(broker, _ -> new LinkedHashSet<>()).add(reader);
+    }
+
+    private static void remove(Map<Integer, Set<Reader>> index, int broker, Reader reader) {
+        index.computeIfPresent(broker, (_, same) -> same.remove(reader) && same.isEmpty() ? null : same);
     }
 
     /** Marks a partition dirty for each broker whose view of it differs from {@code other}. */
@@ -132,25 +153,32 @@ public final class ExcerptTracker {
      *
      * @param from the broker's current offset; the reader returns nothing until this voter has reached it
      */
-    public synchronized Reader read(int broker, long from) {
-        Reader reader = new Reader(broker, Math.max(1, from));
-        readers.computeIfAbsent(broker, id -> new ArrayList<>()).add(reader);
+    public synchronized Reader read(int broker, ExcerptScope scope, long from) {
+        Reader reader = new Reader(broker, scope, Math.max(1, from));
+        readers.add(reader);
+        if (scope != ExcerptScope.EXCERPT_SCOPE_BROKERS) {
+            add(ofWork, broker, reader);
+        }
         return reader;
     }
 
     /** One broker's cursor. Not thread-safe. If {@link #next} fails, the pending changes are lost and the reader must be discarded. */
     public final class Reader implements AutoCloseable {
         private final int broker;
+        private final ExcerptScope scope;
         private final long from;
+        /** Its keys in {@link #ofRecord}. Guarded by the tracker's lock. */
+        private final Set<Integer> peers = new HashSet<>();
         /** Guarded by the tracker's lock. */
         private ExcerptChanges changes = new ExcerptChanges(true);
-        /** Whether this broker's own registration or state has changed. Guarded by the tracker's lock. */
-        private boolean selfChanged;
+        /** Whether a broker has changed that it must hear of at once. Guarded by the tracker's lock. */
+        private boolean hasUrgentBroker;
 
         private @Nullable ExcerptWriter writer;
         private long readOffset = -1;
 
-        private Reader(int broker, long from) {
+        private Reader(int broker, ExcerptScope scope, long from) {
+            this.scope = scope;
             this.broker = broker;
             this.from = from;
         }
@@ -159,18 +187,15 @@ public final class ExcerptTracker {
             changes = new ExcerptChanges(true);
         }
 
-        private void markDirty(ImageDelta.BrokerChange change) {
-            Broker either = change.after() == null ? change.before() : change.after();
-            if (either != null) {
-                changes.brokers.add(either.id());
-                selfChanged |= either.id() == broker;
-            }
+        private void brokerChanged(int id) {
+            changes.brokers.add(id);
+            hasUrgentBroker |= id == broker || scope == ExcerptScope.EXCERPT_SCOPE_BROKERS;
         }
 
         /** Whether a pending change affects this broker itself. */
         public boolean isUrgent() {
             synchronized (ExcerptTracker.this) {
-                return writer != null || changes.whole || selfChanged || !changes.slots.isEmpty();
+                return writer != null || changes.whole || hasUrgentBroker || !changes.slots.isEmpty();
             }
         }
 
@@ -195,14 +220,66 @@ public final class ExcerptTracker {
             ExcerptChanges pending;
             synchronized (ExcerptTracker.this) {
                 now = image();
-                pending = changes;
+                pending = changes.whole ? everything(now) : changes;
+                addNeededBrokers(pending, now);
                 changes = new ExcerptChanges(false);
                 changes.revocations = now.revocations();
-                selfChanged = false;
+                hasUrgentBroker = false;
             }
             long after = readOffset;
             readOffset = now.nextOffset();
-            return pending.whole ? ExcerptWriter.whole(now, broker) : ExcerptWriter.of(pending, after, now, broker);
+            return ExcerptWriter.of(pending, pending.whole ? 0 : after, now, broker);
+        }
+
+        private ExcerptChanges everything(MetadataImage now) {
+            forgetBrokers();
+            ExcerptChanges all = new ExcerptChanges(true);
+            if (scope != ExcerptScope.EXCERPT_SCOPE_BROKERS) {
+                now.work(broker).addSlotsTo(all.slots);
+            }
+            if (scope == ExcerptScope.EXCERPT_SCOPE_WORK) {
+                follow(broker, all);
+            } else {
+                followAll(all, now);
+            }
+            return all;
+        }
+
+        /** A replicated partition needs the brokers of its replicas. A singleton's schedule depends on the time zones of all that have its code. */
+        private void addNeededBrokers(ExcerptChanges pending, MetadataImage now) {
+            for (IntIterator slots = pending.slots.getIntIterator();
+                    slots.hasNext() && !ofAllRecords.contains(this); ) {
+                int slot = slots.next();
+                PartitionState state = now.isUsed(slot) ? now.partitionAt(slot) : null;
+                if (state == null || !state.concerns(broker)) {
+                    continue;
+                }
+                if (CodeTags.isSingleton(state.resource())) {
+                    followAll(pending, now);
+                } else if (state.resource().isReplicated()) {
+                    Arrays.stream(state.replicas()).forEach(id -> follow(id, pending));
+                    follow(state.releasing(), pending);
+                }
+            }
+        }
+
+        private void follow(int id, ExcerptChanges pending) {
+            if (id != PartitionState.NONE && peers.add(id)) {
+                add(ofRecord, id, this);
+                pending.brokers.add(id);
+            }
+        }
+
+        private void followAll(ExcerptChanges pending, MetadataImage now) {
+            forgetBrokers();
+            ofAllRecords.add(this);
+            now.brokers().forEach(each -> pending.brokers.add(each.id()));
+        }
+
+        private void forgetBrokers() {
+            peers.forEach(id -> remove(ofRecord, id, this));
+            peers.clear();
+            ofAllRecords.remove(this);
         }
 
         /** The offset reached once the current excerpt is fully read; initially -1. */
@@ -214,10 +291,9 @@ public final class ExcerptTracker {
         @Override
         public void close() {
             synchronized (ExcerptTracker.this) {
-                List<Reader> same = readers.get(broker);
-                if (same != null && same.remove(this) && same.isEmpty()) {
-                    readers.remove(broker);
-                }
+                readers.remove(this);
+                remove(ofWork, broker, this);
+                forgetBrokers();
             }
         }
     }

@@ -53,12 +53,12 @@ public final class ExcerptWriter implements Iterator<Excerpt> {
         this.after = after;
     }
 
-    /** Everything that {@code broker} needs. */
+    /** The partitions of {@code broker}, and all brokers. */
     public static ExcerptWriter whole(MetadataImage image, int broker) {
         ExcerptChanges all = new ExcerptChanges(true);
         image.brokers().forEach(each -> all.brokers.add(each.id()));
         image.work(broker).addSlotsTo(all.slots);
-        return new ExcerptWriter(image, broker, all, 0);
+        return of(all, 0, image, broker);
     }
 
     /** The present state of what may have changed since the excerpt at {@code after}. */

@@ -2,10 +2,11 @@ package io.muster.testkit.invariant;
 
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
-import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.image.broker.CodeTags;
 import io.muster.metadata.image.resource.Resource;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Arrays;
+import java.util.Set;
+import java.util.TreeSet;
 
 /** Invariant 2 for a broker that holds an excerpt: it agrees with the voter's image at the same offset, as far as it concerns the broker. */
 final class ExcerptAgreement {
@@ -18,12 +19,19 @@ final class ExcerptAgreement {
     void check(int broker, MetadataImage excerpt, MetadataImage whole) {
         tally.checked(2);
         long concerning = 0;
+        Set<Integer> needed = new TreeSet<>(Set.of(broker));
         for (Resource resource : whole.resources()) {
             for (int p = 0; p < resource.partitions(); p++) {
                 PartitionState state = whole.partitionAt(resource.slotOf(p));
                 if (state.concerns(broker)) {
                     concerning++;
                     check(broker, state, excerpt, whole);
+                    if (CodeTags.isSingleton(resource)) {
+                        whole.brokers().forEach(each -> needed.add(each.id()));
+                    } else if (resource.isReplicated()) {
+                        Arrays.stream(state.replicas()).forEach(needed::add);
+                        needed.add(state.releasing());
+                    }
                 }
             }
         }
@@ -33,8 +41,11 @@ final class ExcerptAgreement {
                     "broker " + broker + " holds " + excerpt.partitionCount() + " partitions, and " + concerning
                             + " concern it");
         }
-        if (!brokers(excerpt).equals(brokers(whole))) {
-            throw tally.broken(2, "broker " + broker + " knows the brokers " + brokers(excerpt));
+        excerpt.brokers().forEach(known -> needed.add(known.id()));
+        for (int id : needed) {
+            if (!excerpt.broker(id).equals(whole.broker(id))) {
+                throw tally.broken(2, "broker " + broker + " knows broker " + id + " as " + excerpt.broker(id));
+            }
         }
     }
 
@@ -46,11 +57,5 @@ final class ExcerptAgreement {
         if (!same) {
             throw tally.broken(2, "broker " + broker + " holds another state than " + state);
         }
-    }
-
-    private static List<Broker> brokers(MetadataImage image) {
-        List<Broker> brokers = new ArrayList<>();
-        image.brokers().forEach(brokers::add);
-        return brokers;
     }
 }

@@ -4,6 +4,7 @@ import io.muster.log.v1.Excerpt;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.excerpt.ExcerptTracker;
+import io.muster.rpc.v1.ExcerptScope;
 import java.util.SplittableRandom;
 
 /** A voter's end of a watch by a broker that gets excerpts. Several steps may go in one, as when the voter is busy. */
@@ -25,7 +26,7 @@ final class ExcerptWatcher implements FeedWatcher {
 
     ExcerptWatcher(SimVoter voter, int broker, long from, SplittableRandom random, boolean loses, Receiver receiver) {
         this.voter = voter;
-        this.reader = voter.excerpts().read(broker, from);
+        this.reader = voter.excerpts().read(broker, ExcerptScope.EXCERPT_SCOPE_WORK, from);
         this.random = random;
         this.loses = loses;
         this.receiver = receiver;

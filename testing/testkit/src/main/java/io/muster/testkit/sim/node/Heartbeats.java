@@ -1,5 +1,6 @@
 package io.muster.testkit.sim.node;
 
+import io.muster.rpc.v1.LeaseRenewal;
 import io.muster.rpc.v1.RefusalCode;
 import io.muster.rpc.v1.SessionDown;
 import io.muster.testkit.sim.world.EventQueue;
@@ -7,7 +8,8 @@ import io.muster.testkit.sim.world.NodeClock;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The heartbeats that the network has delivered to one controller in its term. Silence is measured by its
+/** The heartbeats that the network has delivered to one controller in its term, and the lease requests in place of those that it lets a broker skip.
+ * Silence is measured by its
  * clock, which stops while its machine sleeps; everything else in true time. Not thread-safe. */
 public final class Heartbeats {
     /** Longer than any heartbeat interval of a run. */
@@ -24,7 +26,11 @@ public final class Heartbeats {
     private final Map<Integer, Last> byBroker = new HashMap<>();
     private final Map<Integer, Long> rejectedNs = new HashMap<>();
 
+    /** By the controller's clock. */
+    private final Map<Integer, Long> restsUntilNs = new HashMap<>();
+
     private boolean hasRefused;
+    private int count;
 
     Heartbeats(EventQueue queue, NodeClock clock) {
         this.clock = clock;
@@ -33,16 +39,42 @@ public final class Heartbeats {
     }
 
     void arrived(int broker, SimSession session, long sentNs) {
+        count++;
+        restsUntilNs.remove(broker);
+        heard(broker, session, sentNs, 0);
+    }
+
+    void leaseRequested(int broker, long sentNs) {
+        Last last = byBroker.get(broker);
+        if (last != null && last.session().isOpen() && restsUntilNs.containsKey(broker)) {
+            long overNs = Math.max(0, clock.nowNs() - restsUntilNs.get(broker));
+            heard(broker, last.session(), sentNs, overNs);
+        }
+    }
+
+    /** The number of heartbeats that have arrived. */
+    public int count() {
+        return count;
+    }
+
+    /** @param agoNs a request after the end of a rest counts as one at that end */
+    private void heard(int broker, SimSession session, long sentNs, long agoNs) {
         Last last = byBroker.get(broker);
         long nowNs = queue.nowNs();
         long steadyNs = last != null && last.session() == session && nowNs - last.sentNs() <= FRESH_NS
                 ? last.steadyNs()
                 : nowNs;
-        byBroker.put(broker, new Last(session, sentNs, clock.nowNs(), steadyNs));
+        byBroker.put(broker, new Last(session, sentNs - agoNs, clock.nowNs() - agoNs, steadyNs));
     }
 
     void answered(int broker, SessionDown message) {
         hasRefused |= message.hasRefused();
+        LeaseRenewal renewal = message.getRenewal();
+        if (renewal.getMaySkip() > 0) {
+            restsUntilNs.putIfAbsent(
+                    broker,
+                    clock.nowNs() + (2L * renewal.getMaySkip() + 1) * renewal.getHeartbeatIntervalMs() * 500_000);
+        }
         if (message.hasRegistered()) {
             rejectedNs.remove(broker);
         } else if (message.getRefused().getCode() == RefusalCode.WRONG_CLUSTER) {

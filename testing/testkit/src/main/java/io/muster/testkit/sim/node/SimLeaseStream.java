@@ -39,22 +39,24 @@ final class SimLeaseStream {
             connection = new Connection(voter);
         }
         Connection open = connection;
-        open.channel.upAtLeastOnce(() -> open.receive(request));
+        long sentNs = shared.world().queue().nowNs();
+        open.channel.upAtLeastOnce(() -> open.receive(request, sentNs));
     }
 
     private final class Connection {
         final Promises.Stream stream;
         final Channel channel;
-        final Arrivals arrivals;
+        final SimVoter voter;
 
         Connection(SimVoter voter) {
-            arrivals = voter.leaseRequests();
+            this.voter = voter;
             stream = voter.unit().promises().open(this::answer);
             channel = shared.world().network().open(process, voter.process(), () -> {}, how -> stream.close());
         }
 
-        void receive(LeaseRequest request) {
-            arrivals.add(request.getIncarnation());
+        void receive(LeaseRequest request, long sentNs) {
+            voter.leaseRequests().add(request.getIncarnation());
+            voter.heartbeats().leaseRequested(request.getBrokerId(), sentNs);
             stream.onRequest(request);
         }
 

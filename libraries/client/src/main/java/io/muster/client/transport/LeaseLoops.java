@@ -1,0 +1,57 @@
+package io.muster.client.transport;
+
+import io.muster.shaded.io.netty.channel.Channel;
+import io.muster.shaded.io.netty.channel.EventLoop;
+import io.muster.shaded.io.netty.channel.EventLoopGroup;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
+import java.util.stream.Stream;
+
+/**
+ * The event loops for lease renewals. A busy host shares its processors equally among threads, so there is one loop for as many connections as
+ * such a share can serve. More loops would each wake for fewer messages. Thread-safe.
+ */
+public final class LeaseLoops {
+    static final int CONNECTIONS_PER_LOOP = 100;
+    private static final int LOOPS_MAX = 16;
+
+    /** One of the loops. */
+    public record Loop(EventLoop events, AtomicInteger connections) {
+        /** Counts a connection until it closes. */
+        public <C extends Channel> C count(C connection) {
+            connections.incrementAndGet();
+            connection.closeFuture().addListener(_ -> connections.decrementAndGet());
+            return connection;
+        }
+    }
+
+    private final IntFunction<EventLoopGroup> newLoop;
+    private final List<Loop> loops = new CopyOnWriteArrayList<>();
+
+    /** @param newLoop makes a group of one loop, with the given number */
+    LeaseLoops(IntFunction<EventLoopGroup> newLoop) {
+        this.newLoop = newLoop;
+        add();
+    }
+
+    /** The loop for the next connection. */
+    public synchronized Loop next() {
+        Loop least = loops.stream()
+                .min(Comparator.comparingInt(loop -> loop.connections().get()))
+                .orElseThrow();
+        boolean mayAdd = loops.size() < LOOPS_MAX && !least.events().isShuttingDown();
+        return mayAdd && least.connections().get() >= CONNECTIONS_PER_LOOP ? add() : least;
+    }
+
+    private Loop add() {
+        loops.add(new Loop(newLoop.apply(loops.size() + 1).next(), new AtomicInteger()));
+        return loops.getLast();
+    }
+
+    Stream<EventLoop> all() {
+        return loops.stream().map(Loop::events);
+    }
+}
