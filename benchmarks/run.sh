@@ -1,20 +1,22 @@
 #!/usr/bin/env bash
 # Measures Muster and prints the tables of docs/benchmarks.md.
 #
-#   benchmarks/run.sh [PART...]     default: all parts but kafka, shutdown, processes and peers
+#   benchmarks/run.sh [PART...]     default: all parts but kafka, rolling, shutdown, processes and peers
 #
 # Timed parts, which need an otherwise idle machine:
 #   failover     the faults of `muster demo`; needs root
 #   embedded     the failover of an embedded application whose lead takes LEAD_MS (100)
 #   checkpoints  the latency of a save, and a failover during 1,000 saves a second
 #   faults       delay, loss, stalled disks, frozen voters and a lost zone; needs root, ip and gcc
-#   brokers      BROKERS (300) brokers and PARTITIONS (30000) partitions
+#   brokers      BROKERS (300) brokers and PARTITIONS (30000) partitions, at SESSION_MS (3000) and HEARTBEAT_MS (500);
+#                beside Kafka's controllers, which are downloaded
 #   large        large resources on three nodes
 #   breadth      planned events and reads, at SIZES (300 100 25 3000: resources, jobs, elections, partitions) and ten times as many
 #   idle         processor time, threads and memory of nodes without work, after 15 minutes
 #   start        the start of a node and of a command
 #   check        the check of an ownership
 #   kafka        examples/kafka-broker beside Kafka, which is downloaded: a table and the README's chart
+#   rolling      the rolling restart of that table alone
 #   shutdown     the controlled shutdown of a Kafka node that leads PARTITIONS (10000)
 #   processes    Muster's column of that table alone
 #   peers        one application on Muster, on Helix with ZooKeeper and on Pekko, which are downloaded
@@ -23,7 +25,7 @@
 #   jars         the dependencies of each artifact
 #   placement    replicas moved as brokers join and leave, among BROKERS (30) and PARTITIONS (10000); moves under a skewed load
 #
-# RUNS (3) sets the repetitions of failover, embedded, large, start, kafka and the kills of peers.
+# RUNS (3) sets the repetitions of failover, embedded, large, start, kafka, rolling and the kills of peers.
 # MUSTER_SKIP_BUILD=1 measures what was built before.
 # MUSTER_DIST names another unpacked distribution to measure, by its absolute path.
 set -euo pipefail
@@ -56,12 +58,18 @@ observe() { # observe MAIN ARGS...
     "$java" "${observer[@]}" -cp "$class_path" "io.muster.bench.$1" "${@:2}"
 }
 
+kafka_observer=("$java" "${observer[@]}" -cp "benchmarks/target/classes:$(<benchmarks/target/classpath.txt)")
+
 with_kafka_clients() { # with_kafka_clients MAIN ARGS...
-    "$java" "${observer[@]}" -cp "benchmarks/target/classes:$(<benchmarks/target/classpath.txt)" \
-        "io.muster.bench.kafka.$1" "${@:2}"
+    "${kafka_observer[@]}" "io.muster.bench.kafka.$1" "${@:2}"
 }
 
-compare() { # compare [KAFKA-CLASS-PATH CHART]
+download_kafka() {
+    mvn -B -q -Pkafka -pl benchmarks/kafka package
+    kafka=$(<benchmarks/kafka/target/classpath.txt)
+}
+
+compare() { # compare [KAFKA-CLASS-PATH [CHART]]
     with_kafka_clients KafkaComparison examples "$dist" "$runs" "$@"
 }
 
@@ -94,7 +102,11 @@ for part in "${parts[@]}"; do
         embedded) observe cluster.EmbeddedFailover "$dist" "$runs" "${LEAD_MS:-100}" ;;
         checkpoints) observe cluster.CheckpointCosts "$dist" "$runs" ;;
         faults) faults ;;
-        brokers) observe cluster.ManyBrokers "$dist" "${BROKERS:-300}" "${PARTITIONS:-30000}" ;;
+        brokers)
+            download_kafka
+            observe cluster.ManyBrokers "$dist" "${BROKERS:-300}" "${PARTITIONS:-30000}" "${SESSION_MS:-3000}" "${HEARTBEAT_MS:-500}" \
+                "${kafka_observer[@]}" io.muster.bench.kafka.KafkaControllers "$kafka"
+            ;;
         large | idle | start | jars) "benchmarks/$part.sh" ;;
         breadth)
             read -ra sizes <<<"${SIZES:-300 100 25 3000}"
@@ -103,12 +115,16 @@ for part in "${parts[@]}"; do
             ;;
         check) bench OwnershipCheck 2000000 ;;
         kafka)
-            mvn -B -q -Pkafka -pl benchmarks/kafka package
-            compare "$(<benchmarks/kafka/target/classpath.txt)" benchmarks/target/kafka.svg
+            download_kafka
+            compare "$kafka" benchmarks/target/kafka.svg
+            ;;
+        rolling)
+            download_kafka
+            compare "$kafka"
             ;;
         shutdown)
-            mvn -B -q -Pkafka -pl benchmarks/kafka package
-            with_kafka_clients ControlledShutdown "$(<benchmarks/kafka/target/classpath.txt)" "${PARTITIONS:-10000}"
+            download_kafka
+            with_kafka_clients ControlledShutdown "$kafka" "${PARTITIONS:-10000}"
             ;;
         processes) compare ;;
         peers) peers ;;

@@ -45,7 +45,7 @@ class BenchmarksRunTest {
     @Test
     void manyBrokers() throws Throwable {
         String distribution = Objects.requireNonNull(System.getProperty("muster.dist"));
-        assertThat(publishedRows(() -> ManyBrokers.main(new String[] {distribution, "3", "30"})))
+        assertThat(publishedRows(() -> ManyBrokers.main(new String[] {distribution, "3", "30", "3000", "500"})))
                 .contains("| kill -9 of the controller: partitions released | 0 |");
     }
 

@@ -34,7 +34,7 @@ import java.util.stream.Collectors;
  */
 final class BrokerCluster implements AutoCloseable {
     static final List<Integer> VOTERS = List.of(1, 2, 3);
-    static final Duration TIMEOUT = Duration.ofMinutes(2);
+    static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     private final Path directory = Files.createTempDirectory("muster-benchmark");
     private final BenchmarkProcesses launcher = new BenchmarkProcesses(directory, TIMEOUT);
@@ -44,11 +44,18 @@ final class BrokerCluster implements AutoCloseable {
     private final List<BrokerJvm> brokers = new ArrayList<>();
     private final Path distribution;
     private final NodeHosts hosts;
+    private final String settings;
     private final List<String> listeners;
     private final MusterAdmin admin;
     private int nextBrokerId = 10;
 
     BrokerCluster(Path distribution, NodeHosts hosts) throws IOException {
+        this(distribution, hosts, "");
+    }
+
+    /** @param settings further lines of every config file */
+    BrokerCluster(Path distribution, NodeHosts hosts, String settings) throws IOException {
+        this.settings = settings;
         this.distribution = distribution;
         this.hosts = hosts;
         listeners = VOTERS.stream().map(this::newAddress).toList();
@@ -105,6 +112,7 @@ final class BrokerCluster implements AutoCloseable {
                         "log.dir=" + data,
                         "controller.quorum.bootstrap.servers=" + String.join(",", listeners),
                         "security.mode=off",
+                        settings,
                         setting));
     }
 

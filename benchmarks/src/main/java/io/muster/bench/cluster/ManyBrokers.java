@@ -1,5 +1,6 @@
 package io.muster.bench.cluster;
 
+import io.muster.bench.CpuTime;
 import io.muster.bench.Table;
 import io.muster.bench.cluster.Members.Query;
 import io.muster.testkit.process.ManagedProcess;
@@ -7,6 +8,8 @@ import io.muster.testkit.process.NodeHosts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -18,35 +21,85 @@ public final class ManyBrokers {
     /** The JIT compiler catches up only once the cores are free again. */
     private static final Duration WARM_UP = Duration.ofSeconds(45);
 
-    private static final Duration IDLE = Duration.ofSeconds(10);
     /** More than two session timeouts. */
     private static final Duration AFTER_KILL = Duration.ofSeconds(8);
 
+    /** The rows that Kafka has too, in the order of its figures. */
+    private static final List<String> COMPARED = List.of(
+            "the controller's CPU for a join, ms",
+            "idle, % of one core: the controller",
+            "idle, % of one core: a follower");
+
     private ManyBrokers() {}
 
-    /** Arguments: the distribution, and the numbers of brokers and of partitions. */
+    /**
+     * Arguments: the distribution, the numbers of brokers and of partitions, the session timeout and the heartbeat interval. A command may follow that
+     * prints the figures of Kafka's controllers; it gets the number of brokers, the interval, and the pace at which the brokers have joined here.
+     */
     public static void main(String[] args) throws IOException, InterruptedException {
         int brokers = Integer.parseInt(args[1]);
         int partitions = Integer.parseInt(args[2]);
-        try (BrokerCluster cluster = new BrokerCluster(Path.of(args[0]), NodeHosts.LOOPBACK)) {
+        String timers = "broker.session.timeout.ms=" + args[3] + "\nbroker.heartbeat.interval.ms=" + args[4];
+        Map<String, String> rows = new LinkedHashMap<>();
+        long paceMs;
+        try (BrokerCluster cluster = new BrokerCluster(Path.of(args[0]), NodeHosts.LOOPBACK, timers)) {
             cluster.startVoters(Map.of());
-            Table.header("", Table.format("%,d brokers, %,d × %d", brokers, partitions, REPLICAS));
-
+            CpuTime joins = CpuTime.of(cluster.controller());
             long beganNs = System.nanoTime();
             BrokerJvm jvm = cluster.startBrokers(1, brokers, GRACE_PERIOD, List.of("-Xmx4g"));
             jvm.awaitUnfenced();
-            Table.row("all brokers have joined", secondsSince(beganNs));
+            paceMs = (System.nanoTime() - beganNs) / 1_000_000 / brokers;
+            rows.put("all brokers have joined", secondsSince(beganNs));
+            rows.put(COMPARED.get(0), Table.format("%.0f", joins.usedMs() / brokers));
 
             beganNs = System.nanoTime();
             cluster.create(partitions, REPLICAS);
-            Table.row("from the creation until all partitions are served", secondsSince(beganNs));
-
+            rows.put("from the creation until all partitions are served", secondsSince(beganNs));
             Thread.sleep(WARM_UP.toMillis());
-            Table.row("leases that lapsed up to then", jvm.count(Query.LAPSES));
-            printIdleCpu(cluster, jvm);
-            killController(cluster, jvm, partitions);
-            Table.row("healthy brokers fenced in the whole run", cluster.fencings());
+            rows.put("leases that lapsed up to then", Long.toString(jvm.count(Query.LAPSES)));
+            rows.put("partitions released up to then", Long.toString(jvm.count(Query.RELEASES)));
+
+            measureIdleCpu(cluster, jvm, rows);
+            killController(cluster, jvm, partitions, rows);
+            rows.put("healthy brokers fenced in the whole run", Integer.toString(cluster.fencings()));
             cluster.finish();
+        }
+        List<String> command = new ArrayList<>(List.of(args).subList(5, args.length));
+        List<String> kafka = command.isEmpty() ? List.of() : run(command, args[1], args[4], Long.toString(paceMs));
+        Table.header(Table.format("%,d brokers, %,d × %d", brokers, partitions, REPLICAS), "Muster", "Kafka");
+        rows.forEach((name, value) -> Table.row(
+                name,
+                value,
+                kafka.isEmpty() || !COMPARED.contains(name)
+                        ? ""
+                        : Table.format("%.0f", Double.parseDouble(kafka.get(COMPARED.indexOf(name))))));
+    }
+
+    private static List<String> run(List<String> command, String... arguments)
+            throws IOException, InterruptedException {
+        command.addAll(List.of(arguments));
+        Process process = new ProcessBuilder(command)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        List<String> output = process.inputReader().readAllLines();
+        if (process.waitFor() != 0) {
+            throw new IllegalStateException("The measurement of Kafka failed.");
+        }
+        return List.of(output.getLast().split(" ", -1));
+    }
+
+    private static void measureIdleCpu(BrokerCluster cluster, BrokerJvm jvm, Map<String, String> rows)
+            throws InterruptedException {
+        ManagedProcess controller = cluster.controller();
+        ManagedProcess follower =
+                cluster.voters().get(controller.id() % cluster.voters().size());
+        List<Double> percent = CpuTime.idlePercent(List.of(
+                CpuTime.handle(controller),
+                CpuTime.handle(follower),
+                jvm.process().handle()));
+        List<String> names = List.of(COMPARED.get(1), COMPARED.get(2), "idle, % of one core: the brokers' JVM");
+        for (int i = 0; i < names.size(); i++) {
+            rows.put(names.get(i), Table.format("%.0f", percent.get(i)));
         }
     }
 
@@ -54,39 +107,14 @@ public final class ManyBrokers {
         return Table.format("%.1f s", (System.nanoTime() - beganNs) / 1e9);
     }
 
-    private static void printIdleCpu(BrokerCluster cluster, BrokerJvm jvm) throws InterruptedException {
-        ManagedProcess controller = cluster.controller();
-        ManagedProcess follower =
-                cluster.voters().get(controller.id() % cluster.voters().size());
-        List<ProcessHandle> processes =
-                List.of(handle(controller), handle(follower), jvm.process().handle());
-        List<Duration> before = processes.stream().map(ManyBrokers::cpuTime).toList();
-        Thread.sleep(IDLE.toMillis());
-        List<String> names = List.of("the controller", "a follower", "the brokers' JVM");
-        for (int i = 0; i < names.size(); i++) {
-            double usedMs = cpuTime(processes.get(i)).minus(before.get(i)).toMillis();
-            Table.row(
-                    "idle, share of one core: " + names.get(i),
-                    Table.format("%.0f %%", 100 * usedMs / IDLE.toMillis()));
-        }
-    }
-
-    private static ProcessHandle handle(ManagedProcess voter) {
-        return voter.process().orElseThrow().toHandle();
-    }
-
-    private static Duration cpuTime(ProcessHandle process) {
-        return process.info().totalCpuDuration().orElseThrow();
-    }
-
-    private static void killController(BrokerCluster cluster, BrokerJvm jvm, int partitions)
+    private static void killController(BrokerCluster cluster, BrokerJvm jvm, int partitions, Map<String, String> rows)
             throws InterruptedException {
         long lapses = jvm.count(Query.LAPSES);
         long releases = jvm.count(Query.RELEASES);
         cluster.controller().kill();
         Thread.sleep(AFTER_KILL.toMillis());
         cluster.awaitServed(partitions);
-        Table.row("kill -9 of the controller: leases that lapsed", jvm.count(Query.LAPSES) - lapses);
-        Table.row("kill -9 of the controller: partitions released", jvm.count(Query.RELEASES) - releases);
+        rows.put("kill -9 of the controller: leases that lapsed", Long.toString(jvm.count(Query.LAPSES) - lapses));
+        rows.put("kill -9 of the controller: partitions released", Long.toString(jvm.count(Query.RELEASES) - releases));
     }
 }

@@ -53,7 +53,7 @@ final class ComparedFigures {
     }
 
     /** The directory stays if a step fails, because it holds the logs. */
-    void measure(int runs) throws IOException {
+    void measure(int runs, boolean onlyRestarts) throws IOException {
         Path directory = Files.createTempDirectory("muster-comparison");
         try (ComparedCluster cluster = clusters.apply(directory)) {
             VOTERS.forEach(cluster::format);
@@ -68,7 +68,10 @@ final class ComparedFigures {
                     producer.awaitRound();
                 }
                 for (int run = 0; run < runs; run++) {
-                    injectFaults(cluster, producer);
+                    if (!onlyRestarts) {
+                        injectFaults(cluster, producer);
+                    }
+                    restartAll(cluster, producer);
                 }
             }
         }
@@ -90,7 +93,9 @@ final class ComparedFigures {
         longestWait(Figure.SILENT_DEATH, producer, () -> cluster.pause(silent));
         cluster.kill(silent);
         restart(cluster, silent);
+    }
 
+    private void restartAll(ComparedCluster cluster, SteadyProducer producer) {
         longestWait(
                 Figure.ROLLING_RESTART,
                 producer,

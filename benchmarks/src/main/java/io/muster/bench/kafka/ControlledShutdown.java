@@ -112,7 +112,7 @@ public final class ControlledShutdown {
 
     private boolean answers(int node, ListOffsetsRequest request) {
         try {
-            var response = (ListOffsetsResponse) SingleRequest.send(cluster.port(node, Listener.CLIENTS), request);
+            var response = (ListOffsetsResponse) KafkaConnection.send(cluster.port(node, Listener.CLIENTS), request);
             return response.topics().get(0).partitions().stream().allMatch(partition -> partition.errorCode() == 0);
         } catch (IOException e) {
             return false;

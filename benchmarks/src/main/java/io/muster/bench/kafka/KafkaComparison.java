@@ -16,11 +16,12 @@ public final class KafkaComparison {
 
     /**
      * Arguments: the directory of the examples, the distribution and the number of runs; unless only Muster is measured, Kafka's class path
-     * and the file for the chart.
+     * and the file for the chart. Without that file, only rolling restarts are compared, at equal timers.
      */
     public static void main(String[] args) throws IOException {
         Quiet.logs();
         boolean withKafka = args.length > 3;
+        boolean withChart = args.length > 4;
         Path work = Files.createTempDirectory("muster-comparison");
         Path classes = Files.createDirectory(work.resolve("classes"));
         // Kafka's class path has no logger.
@@ -33,14 +34,17 @@ public final class KafkaComparison {
             Jvm kafka = ClassArchive.train(work.resolve("kafka"), args[3], KafkaProcesses::withEqualTimers);
             systems.add(new ComparedFigures(
                     "Kafka, equal timers", directory -> KafkaProcesses.withEqualTimers(directory, kafka)));
-            systems.add(new ComparedFigures("Kafka, defaults", directory -> new KafkaProcesses(directory, kafka, "")));
+            if (withChart) {
+                systems.add(
+                        new ComparedFigures("Kafka, defaults", directory -> new KafkaProcesses(directory, kafka, "")));
+            }
         }
         for (ComparedFigures system : systems) {
-            system.measure(Integer.parseInt(args[2]));
+            system.measure(Integer.parseInt(args[2]), withKafka && !withChart);
         }
         FileTree.delete(work);
         print(systems);
-        if (withKafka) {
+        if (withChart) {
             Files.writeString(Path.of(args[4]), ComparisonChart.svg(systems));
             System.out.println("\nThe chart is in " + args[4]);
         }
@@ -57,6 +61,9 @@ public final class KafkaComparison {
         for (Figure figure : Figure.values()) {
             List<double[]> all =
                     systems.stream().map(system -> system.samples(figure)).toList();
+            if (all.getFirst().length == 0) {
+                continue;
+            }
             List<String> cells = new ArrayList<>(List.of(figure.label));
             all.forEach(ms -> cells.add(ms.length == 1 ? Table.format("%,.0f", ms[0]) : Table.spread(ms)));
             if (hasRatio) {

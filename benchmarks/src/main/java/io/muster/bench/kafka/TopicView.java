@@ -17,7 +17,7 @@ record TopicView(int brokers, List<PartitionMetadata> partitions) {
         MetadataRequest request =
                 new MetadataRequest.Builder(topic.isEmpty() ? List.of() : List.of(topic), false).build(VERSION);
         try {
-            var response = (MetadataResponse) SingleRequest.send(port, request);
+            var response = (MetadataResponse) KafkaConnection.send(port, request);
             List<PartitionMetadata> partitions = response.topicMetadata().stream()
                     .flatMap(each -> each.partitionMetadata().stream())
                     .toList();

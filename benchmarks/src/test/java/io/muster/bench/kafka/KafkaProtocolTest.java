@@ -273,8 +273,8 @@ class KafkaProtocolTest {
                 .add(new TopicProduceData()
                         .setName(partition.topic())
                         .setPartitionData(List.of(new PartitionProduceData().setRecords(batch))));
-        var response = (ProduceResponse)
-                SingleRequest.send(clients.cluster().port(node, Listener.CLIENTS), new ProduceRequest(data, (short) 9));
+        var response = (ProduceResponse) KafkaConnection.send(
+                clients.cluster().port(node, Listener.CLIENTS), new ProduceRequest(data, (short) 9));
         return response.data()
                 .responses()
                 .iterator()
