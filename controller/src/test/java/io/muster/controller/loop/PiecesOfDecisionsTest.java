@@ -192,12 +192,14 @@ class PiecesOfDecisionsTest {
         return clients;
     }
 
-    /** Half a second passes, and these brokers have applied the whole log. Returns the number of pieces that follow. */
+    /** Half a second passes, and these brokers have applied the whole log. Returns the number of pieces that follow by the loop's next look. */
     private long piecesAfterHeartbeat(List<Rig.Client> all, List<Rig.Client> caughtUp) {
-        rig.pass(500);
+        long lookMs = PiecePace.LOOK_NS / 1_000_000;
+        rig.pass(500 - lookMs);
         long before = rig.log.image().nextOffset();
         caughtUp.forEach(client -> client.applied = before);
         all.forEach(Rig.Client::beat);
+        rig.pass(lookMs);
         rig.settle();
         return rig.log.image().nextOffset() - before;
     }
