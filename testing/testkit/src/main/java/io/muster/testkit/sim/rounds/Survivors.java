@@ -232,7 +232,12 @@ public final class Survivors {
                         .allMatch(copy -> state.isMissing(copy.broker()))
                 && cluster.data().files().isOmitted(SimData.name(state))
                 && Arrays.stream(state.replicas())
-                        .anyMatch(id -> !cluster.node(id).runs() || (!state.isMissing(id) && isPrepared(state, id)));
+                        .anyMatch(id -> !cluster.node(id).runs() || (!state.isMissing(id) && wasPrepared(state, id)));
+    }
+
+    private boolean wasPrepared(PartitionState state, int id) {
+        CallJournal.Entry calls = calls(state, id);
+        return calls != null && calls.wasPrepared();
     }
 
     /** Such a replica reports no position. Its broker runs, so the data oracle forbids discarding its writes. */

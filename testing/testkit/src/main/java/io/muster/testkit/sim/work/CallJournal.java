@@ -46,6 +46,11 @@ public final class CallJournal {
             return prepared;
         }
 
+        /** True if a {@code prepare} has succeeded in this process, even if a later one has not. */
+        public boolean wasPrepared() {
+            return wasPrepared;
+        }
+
         /** True if a {@code prepare} has begun in this process and none has succeeded, or if a {@code drop} is running. */
         public boolean isNotKept() {
             return (hasBegunPrepare && !wasPrepared) || (running != null && running.kind() == CallbackKind.DROP);
