@@ -1,9 +1,9 @@
 package io.muster.agent.work;
 
-import io.grpc.SynchronizationContext;
 import io.muster.agent.core.port.AgentListener;
 import io.muster.logging.SafeLogger;
 import io.muster.task.SharedCalls;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -14,8 +14,7 @@ public final class LeaseNotifier implements AgentListener, AutoCloseable {
 
     private final Application application;
     private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
-    private final SynchronizationContext events = new SynchronizationContext(
-            (_, failure) -> LOG.warn("Could not notify the workload of a lease change", failure));
+    private CompletableFuture<?> last = CompletableFuture.completedFuture(true);
     private @Nullable Thread telling;
     private boolean isClosed;
 
@@ -33,9 +32,8 @@ public final class LeaseNotifier implements AgentListener, AutoCloseable {
         tellLater(false);
     }
 
-    private void tellLater(boolean isSuspended) {
-        events.executeLater(() -> tell(isSuspended));
-        SHARED.execute(events::drain);
+    private synchronized void tellLater(boolean isSuspended) {
+        last = last.whenCompleteAsync((_, _) -> tell(isSuspended), SHARED);
     }
 
     private void tell(boolean isSuspended) {
