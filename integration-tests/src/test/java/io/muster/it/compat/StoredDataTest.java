@@ -279,8 +279,10 @@ class StoredDataTest {
                     .untilAsserted(() -> assertThat(parse(nodes.ask("jobs list"))
                                     .getAsJsonArray("jobs")
                                     .asList())
-                            .map(job -> job.getAsJsonObject()
-                                    .getAsJsonObject("state")
+                            .map(JsonElement::getAsJsonObject)
+                            // without an owner, a job shows its saved plan
+                            .filteredOn(job -> job.get("activity").getAsString().equals("IDLE"))
+                            .map(job -> job.getAsJsonObject("state")
                                     .get("nextRunMs")
                                     .getAsLong())
                             .hasSameSizeAs(JOBS)
