@@ -341,7 +341,9 @@ final class GroundTruth {
                 : !calls.isPrepared() && (running != null || calls.hasFailed(NONE));
         boolean fails = running == null && calls.hasFailed(state.leader() == id ? state.leaderEpoch() : NONE);
         facts.isGood = facts.good.sample(isGood ? version : null, nowNs) >= REPORTED_NS;
-        facts.isLost = facts.lacking.sample(lacksData ? version : null, nowNs) >= REPORTED_NS;
+        // A candidate may leave and enter again between two samples, and then its replica must be reported again.
+        List<?> lack = List.of(version, process.candidate().entry(name.resource()));
+        facts.isLost = facts.lacking.sample(lacksData ? lack : null, nowNs) >= REPORTED_NS;
         facts.isFailing = facts.failure.sample(fails ? version : null, nowNs) >= REPORTED_NS;
         // A replica may be removed and added again between two samples, and then it must be reported again.
         boolean isSettled =
