@@ -38,9 +38,12 @@ public final class Heartbeats {
         this.startNs = clock.nowNs();
     }
 
-    void arrived(int broker, SimSession session, long sentNs) {
+    /** @param isCopy the network has delivered this heartbeat before, so it ends no rest */
+    void arrived(int broker, SimSession session, long sentNs, boolean isCopy) {
         count++;
-        restsUntilNs.remove(broker);
+        if (!isCopy) {
+            restsUntilNs.remove(broker);
+        }
         heard(broker, session, sentNs, 0);
     }
 

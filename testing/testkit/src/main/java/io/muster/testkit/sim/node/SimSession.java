@@ -22,6 +22,7 @@ final class SimSession implements SessionPeer {
     private final Consumer<SessionDown> toBroker;
     private final BrokerSession session;
     private int broker = -1;
+    private long lastSequence = -1;
     private boolean open = true;
 
     private final ActionOverlaps actions;
@@ -49,7 +50,9 @@ final class SimSession implements SessionPeer {
         if (arrived.hasRegister()) {
             broker = arrived.getRegister().getBroker().getBrokerId();
         } else if (arrived.hasHeartbeat() && open) {
-            voter.heartbeats().arrived(broker, this, sentNs);
+            long sequence = arrived.getHeartbeat().getSequence();
+            voter.heartbeats().arrived(broker, this, sentNs, sequence == lastSequence);
+            lastSequence = sequence;
             actions.confirmed(broker, arrived.getHeartbeat().getAppliedOffset());
         }
         voter.messageSentNs = sentNs;
