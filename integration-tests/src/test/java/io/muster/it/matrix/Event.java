@@ -151,7 +151,8 @@ enum Event {
                         .allMatch(row -> row.ledger.owners().isEmpty()));
         cluster.applications.forEach(row -> row.ledger.actInNextLead(node, () -> {
             acting.countDown();
-            Node.work(8_000);
+            // The next owner of a token-fenced partition waits only until the release timeout.
+            Node.work(row instanceof FencedConsumer ? 500 : 8_000);
         }));
         cluster.applications.forEach(row -> LongWork.setPaused(cluster, row, false));
         Cluster.await("an action runs inside lead", () -> acting.getCount() == 0);

@@ -44,7 +44,7 @@ final class Ledger {
                 .toList();
     }
 
-    /** The next {@code lead} on that node runs {@code step} in a guard; null for none. */
+    /** The next {@code lead} on that node runs {@code step} in a guard, without a write; null for none. */
     void actInNextLead(int node, Node.@Nullable Step step) {
         inNextLead.compute(node, (_, _) -> step);
     }
@@ -54,7 +54,15 @@ final class Ledger {
         Node.Step step = inNextLead.remove(ownership.nodeId());
         if (step != null) {
             try {
-                guarded(ownership, step);
+                ownership.guard(() -> {
+                    begin(ownership, System.nanoTime());
+                    try {
+                        step.run();
+                        return true;
+                    } finally {
+                        end(ownership);
+                    }
+                });
             } catch (NotOwnerException e) {
                 // It was revoked before the action began.
             } catch (Exception e) {

@@ -29,7 +29,10 @@ final class ReplicatedLog extends Application {
     ReplicatedLog(Event event) {
         super(
                 "replicated-log",
-                event == Event.LEAVE || event == Event.DRAIN || event == Event.CANCELLED_DRAIN
+                event == Event.LEAVE
+                                || event == Event.DRAIN
+                                || event == Event.CANCELLED_DRAIN
+                                || event == Event.DRAIN_DURING_LEAD
                         ? ResourceSpec.of(4, 2).replicated(1)
                         : ResourceSpec.of(4, 3).replicated(2));
     }
