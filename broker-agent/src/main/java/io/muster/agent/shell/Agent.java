@@ -83,7 +83,7 @@ public final class Agent implements AutoCloseable {
             TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis()) - CLOCK.getAsLong();
 
     private final AgentSettings settings;
-    private final Inbox inbox = new Inbox(ComputeSlots.SHARED);
+    private final Inbox inbox = new Inbox(ComputeSlots.SHARED, this::unpark);
     private final ComputeSlots.Slot turnSlot = ComputeSlots.TURNS.slot(this::unpark);
     private final AgentCore core;
     private final LeadMarks marks;
@@ -317,6 +317,7 @@ public final class Agent implements AutoCloseable {
         timer.turnBegins();
         CLOCK.logSuspensions();
         long beganNs = System.nanoTime();
+        input = input == null ? inbox.poll() : input; // what has arrived during the wait
         while (input != null) {
             input.to(core, CLOCK.getAsLong());
             input = System.nanoTime() - beganNs < TURN_NS || inbox.hasSessionInput() ? inbox.poll() : null;
@@ -336,10 +337,13 @@ public final class Agent implements AutoCloseable {
         turnSlot.release();
     }
 
-    /** Hundreds of agents in one JVM take turns, or they would starve the threads that carry their leases. Each asks for its lease meanwhile. */
+    /**
+     * Hundreds of agents in one JVM take turns, or they would starve the threads that carry their leases. Each asks for its lease meanwhile.
+     * One that has a slot for bulk work does not queue again, because the bulk work of all others waits for that slot.
+     */
     private void awaitTurn() throws InterruptedException {
         long beganNs = CLOCK.getAsLong();
-        while (!turnSlot.tryAcquire()) {
+        while (!inbox.mayCompute() && !turnSlot.tryAcquire()) {
             long nowNs = CLOCK.getAsLong();
             if (nowNs >= core.alignedRenewalNs(WALL_OFFSET_NS)) {
                 core.requestLeaseEarly(nowNs);

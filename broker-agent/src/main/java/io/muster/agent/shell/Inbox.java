@@ -31,9 +31,6 @@ final class Inbox implements SessionClient.Events, FeedListener {
     /** Most steps of the feed that wait. */
     private static final int MAX_FEED_STEPS = 64;
 
-    /** How soon a reader that waits for a slot asks again, because that is how a slot expires. */
-    private static final long SLOT_RETRY_NS = 250_000_000L;
-
     /** One input of the core, with the time at which it is given. */
     interface Input {
         void to(AgentCore core, long nowNs);
@@ -53,8 +50,12 @@ final class Inbox implements SessionClient.Events, FeedListener {
     private volatile boolean hurries;
     private volatile boolean closed;
 
-    Inbox(ComputeSlots slots) {
-        this.slot = slots.slot(news::release);
+    /** @param onSlot wakes a reader that waits elsewhere until {@link #mayCompute} */
+    Inbox(ComputeSlots slots, Runnable onSlot) {
+        this.slot = slots.slot(() -> {
+            news.release();
+            onSlot.run();
+        });
     }
 
     void add(Input input) {
@@ -87,7 +88,7 @@ final class Inbox implements SessionClient.Events, FeedListener {
     /** The next input; null if none arrives within {@code waitNs}. */
     @Nullable
     Input take(long waitNs) throws InterruptedException {
-        long deadlineNs = System.nanoTime() + (others.isEmpty() ? waitNs : Math.min(waitNs, SLOT_RETRY_NS));
+        long deadlineNs = System.nanoTime() + waitNs;
         do {
             if (Thread.interrupted()) {
                 throw new InterruptedException();
@@ -107,11 +108,13 @@ final class Inbox implements SessionClient.Events, FeedListener {
     Input poll() {
         Input first = session.poll();
         first = first == null ? urgent.poll() : first;
-        if (first != null || others.isEmpty()) {
-            return first;
-        }
-        usesSlot = usesSlot || slot.tryAcquire() || hurries;
-        return usesSlot ? others.poll() : null;
+        return first == null && mayCompute() ? others.poll() : first;
+    }
+
+    /** True if this turn may do bulk work. Otherwise it requests the slot if such work is waiting. */
+    boolean mayCompute() {
+        usesSlot = usesSlot || (!others.isEmpty() && (slot.tryAcquire() || hurries));
+        return usesSlot;
     }
 
     /** From now on bulk work does not wait for a slot: the agent is closing, and has a deadline. */

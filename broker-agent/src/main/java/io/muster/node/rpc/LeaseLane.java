@@ -1,7 +1,7 @@
 package io.muster.node.rpc;
 
 import io.muster.client.transport.EventLoops;
-import io.muster.client.transport.LeaseLoops;
+import io.muster.client.transport.ScaledLoops;
 import io.muster.shaded.io.grpc.netty.ProtocolNegotiationEvent;
 import io.muster.shaded.io.netty.buffer.ByteBuf;
 import io.muster.shaded.io.netty.buffer.ByteBufUtil;
@@ -23,13 +23,13 @@ final class LeaseLane extends ByteToMessageDecoder {
     private static final int SETTINGS = FRAME + Http2CodecUtil.FRAME_HEADER_LENGTH;
     private static final int SETTINGS_BYTES_MAX = 16 * Http2CodecUtil.SETTING_ENTRY_LENGTH;
 
-    private final LeaseLoops leaseLoops;
+    private final ScaledLoops leaseLoops;
     /** The event that starts gRPC. */
     private @Nullable Object begun;
 
     private boolean isMoving;
 
-    LeaseLane(LeaseLoops leaseLoops) {
+    LeaseLane(ScaledLoops leaseLoops) {
         this.leaseLoops = leaseLoops;
     }
 
@@ -78,7 +78,7 @@ final class LeaseLane extends ByteToMessageDecoder {
     /** Netty closes a connection that it cannot register. */
     private void move(ChannelHandlerContext ctx) {
         isMoving = true;
-        LeaseLoops.Loop loop = leaseLoops.next();
+        ScaledLoops.Loop loop = leaseLoops.next();
         loop.count(ctx.channel())
                 .deregister()
                 .addListener(_ -> loop.events().register(ctx.channel()).addListener(registered -> {

@@ -1,6 +1,6 @@
 package io.muster.node.rpc;
 
-import io.muster.client.transport.LeaseLoops;
+import io.muster.client.transport.ScaledLoops;
 import io.muster.security.Identity;
 import io.muster.security.Refusals;
 import io.muster.security.TransportSecurity;
@@ -36,7 +36,7 @@ public final class Negotiators {
     private Negotiators() {}
 
     /** @param leaseLoops for connections that carry leases; null on a node that is no voter */
-    public static ProtocolNegotiator of(TransportSecurity security, @Nullable LeaseLoops leaseLoops) {
+    public static ProtocolNegotiator of(TransportSecurity security, @Nullable ScaledLoops leaseLoops) {
         return new Listening(
                 security.identity().map(identity -> InternalProtocolNegotiators.serverTls(context(identity))),
                 InternalProtocolNegotiators.serverPlaintext(),
@@ -62,7 +62,7 @@ public final class Negotiators {
             Optional<ProtocolNegotiator> tls,
             ProtocolNegotiator plain,
             TransportSecurity security,
-            @Nullable LeaseLoops leaseLoops)
+            @Nullable ScaledLoops leaseLoops)
             implements ProtocolNegotiator {
         @Override
         public AsciiString scheme() {

@@ -8,14 +8,16 @@ import io.muster.task.Threads;
 import java.time.Duration;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class InboxTest {
     private static final Inbox.Input BULK = (core, nowNs) -> {};
 
     private final ComputeSlots slots = new ComputeSlots(1, () -> 0);
-    private final Inbox inbox = new Inbox(slots);
-    private final Inbox neighbour = new Inbox(slots);
+    private final AtomicInteger wakeUps = new AtomicInteger();
+    private final Inbox inbox = new Inbox(slots, wakeUps::incrementAndGet);
+    private final Inbox neighbour = new Inbox(slots, () -> {});
 
     private void neighbourComputes() {
         neighbour.add(BULK);
@@ -61,6 +63,18 @@ class InboxTest {
 
         assertThat(neighbour.poll()).isNull();
         assertThat(inbox.poll()).isSameAs(BULK);
+    }
+
+    @Test
+    void aReaderThatWaitsForItsTurnLearnsOfItsSlot() {
+        neighbourComputes();
+        inbox.add(BULK);
+        assertThat(inbox.mayCompute()).isFalse();
+
+        neighbour.turnEnds();
+
+        assertThat(wakeUps).hasValue(1);
+        assertThat(inbox.mayCompute()).isTrue();
     }
 
     @Test

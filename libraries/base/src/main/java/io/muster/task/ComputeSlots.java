@@ -1,8 +1,10 @@
 package io.muster.task;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.LongSupplier;
 
@@ -21,7 +23,7 @@ public final class ComputeSlots {
     public static final ComputeSlots SHARED =
             new ComputeSlots(Math.max(SLOTS_MIN, Runtime.getRuntime().availableProcessors()), System::nanoTime);
 
-    /** For the short turns of the agents. They get more slots than bulk work, which takes one of each kind. */
+    /** For the turns of agents that have no slot of {@link #SHARED}. */
     public static final ComputeSlots TURNS = new ComputeSlots(2 * SHARED.slots, System::nanoTime);
 
     private final int slots;
@@ -45,23 +47,29 @@ public final class ComputeSlots {
         return new Slot(onGranted);
     }
 
-    private void grant() {
-        long nowNs = clock.getAsLong();
-        holding.removeIf(slot -> nowNs - slot.grantedNs > EXPIRY.toNanos());
-        for (Iterator<Slot> queue = waiting.iterator(); queue.hasNext() && holding.size() < slots; ) {
-            Slot next = queue.next();
-            queue.remove();
-            holding.add(next);
-            next.isGranted = true;
-            next.grantedNs = nowNs;
-            next.onGranted.run();
+    /** Wakes the users outside the lock: a woken thread often preempts this one, and the others would then queue behind the lock. */
+    private void grantAfter(Runnable change) {
+        List<Slot> granted = new ArrayList<>();
+        synchronized (this) {
+            change.run();
+            long nowNs = clock.getAsLong();
+            holding.removeIf(slot -> nowNs - slot.grantedNs > EXPIRY.toNanos());
+            for (Iterator<Slot> queue = waiting.iterator(); queue.hasNext() && holding.size() < slots; ) {
+                Slot next = queue.next();
+                queue.remove();
+                holding.add(next);
+                next.grantedNs = nowNs;
+                next.isGranted = true;
+                granted.add(next);
+            }
         }
+        granted.forEach(slot -> slot.onGranted.run());
     }
 
     /** One user's slot, which it may acquire and release repeatedly. */
     public final class Slot {
         private final Runnable onGranted;
-        private boolean isGranted;
+        private volatile boolean isGranted;
         private long grantedNs;
 
         private Slot(Runnable onGranted) {
@@ -70,23 +78,23 @@ public final class ComputeSlots {
 
         /** True if the slot is held. Otherwise it is requested: call again when it is granted, and at least once a second. */
         public boolean tryAcquire() {
-            synchronized (ComputeSlots.this) {
-                if (!isGranted) {
-                    waiting.add(this);
-                    grant();
-                }
-                return isGranted;
+            if (!isGranted) {
+                grantAfter(() -> {
+                    if (!isGranted) {
+                        waiting.add(this);
+                    }
+                });
             }
+            return isGranted;
         }
 
         /** Releases the slot, or withdraws the request for it. */
         public void release() {
-            synchronized (ComputeSlots.this) {
+            grantAfter(() -> {
                 isGranted = false;
                 waiting.remove(this);
                 holding.remove(this);
-                grant();
-            }
+            });
         }
     }
 }

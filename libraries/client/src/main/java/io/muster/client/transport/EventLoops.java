@@ -30,7 +30,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /** One user's reference to event loops for listeners and channels. The loops end after the last reference is closed. Thread-safe. */
@@ -57,18 +56,24 @@ public final class EventLoops implements AutoCloseable {
          * For lease renewals. After a failover, the members of a JVM reopen their sessions and feeds at once, which keeps {@link #loops}
          * busy for longer than a lease.
          */
-        final LeaseLoops leaseLoops;
+        final ScaledLoops leaseLoops;
+
+        /** For other outgoing connections; they begin with {@link #loops}. Starved sessions and feeds would reconnect, which adds load. */
+        final ScaledLoops outgoing;
 
         int users;
 
-        Group(EventLoopGroup loops, String leaseName) {
-            this.loops = loops;
-            this.leaseLoops = new LeaseLoops(number -> loops(1, () -> leaseName + number));
+        Group(int threads, String prefix, String leasePrefix) {
+            Supplier<String> names = numbered(prefix);
+            Supplier<String> leaseNames = numbered(leasePrefix);
+            this.loops = loops(threads, names);
+            this.outgoing = new ScaledLoops(loops, () -> loops(1, names));
+            this.leaseLoops = new ScaledLoops(loops(1, leaseNames), () -> loops(1, leaseNames));
         }
 
-        static EventLoopGroup loops(int threads, String prefix) {
+        private static Supplier<String> numbered(String prefix) {
             AtomicInteger count = new AtomicInteger();
-            return loops(threads, () -> prefix + count.incrementAndGet());
+            return () -> prefix + count.incrementAndGet();
         }
 
         private static EventLoopGroup loops(int threads, Supplier<String> names) {
@@ -82,7 +87,7 @@ public final class EventLoops implements AutoCloseable {
         }
 
         Stream<EventExecutor> executors() {
-            return Stream.concat(StreamSupport.stream(loops.spliterator(), false), leaseLoops.all());
+            return Stream.concat(outgoing.all(), leaseLoops.all());
         }
     }
 
@@ -94,15 +99,14 @@ public final class EventLoops implements AutoCloseable {
     /** The loops that all members of this JVM share. */
     public static synchronized EventLoops shared() {
         if (shared == null || !shared.isWhole()) {
-            shared = new Group(Group.loops(SHARED_THREADS, "muster-io-"), "muster-lease-io-");
+            shared = new Group(SHARED_THREADS, "muster-io-", "muster-lease-io-");
         }
         return new EventLoops(shared);
     }
 
     /** Loops for a listener that serves a whole cluster, one for each of {@link SharedThreads#PROCESSORS}, and others for its leases. */
     public static synchronized EventLoops dedicated() {
-        EventLoopGroup loops = Group.loops(SharedThreads.PROCESSORS, "muster-rpc-io-");
-        return new EventLoops(new Group(loops, "muster-lease-rpc-"));
+        return new EventLoops(new Group(SharedThreads.PROCESSORS, "muster-rpc-io-", "muster-lease-rpc-"));
     }
 
     /** The loops; valid until this is closed. */
@@ -111,7 +115,7 @@ public final class EventLoops implements AutoCloseable {
     }
 
     /** The loops for lease renewals. */
-    public LeaseLoops leaseLoops() {
+    public ScaledLoops leaseLoops() {
         return group.leaseLoops;
     }
 
@@ -138,9 +142,9 @@ public final class EventLoops implements AutoCloseable {
     /** Makes a channel run on these loops. A fixed window saves the ping with which gRPC measures the link after each message. */
     private ManagedChannelBuilder<?> hosted(ManagedChannelBuilder<?> builder, boolean isForLeases) {
         if (builder instanceof NettyChannelBuilder netty) {
-            LeaseLoops.Loop lease = isForLeases ? group.leaseLoops.next() : null;
-            netty.eventLoopGroup(lease == null ? group.loops : lease.events())
-                    .channelFactory(() -> lease == null ? newConnection() : lease.count(newConnection()))
+            ScaledLoops.Loop loop = (isForLeases ? group.leaseLoops : group.outgoing).next();
+            netty.eventLoopGroup(loop.events())
+                    .channelFactory(() -> loop.count(newConnection()))
                     .executor(SharedThreads.BLOCKING)
                     .offloadExecutor(SharedThreads.BLOCKING)
                     .flowControlWindow(

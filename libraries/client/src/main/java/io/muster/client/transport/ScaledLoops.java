@@ -7,14 +7,14 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The event loops for lease renewals. A busy host shares its processors equally among threads, so there is one loop for as many connections as
+ * The event loops for one kind of connection. A busy host shares its processors equally among threads, so there is one loop for as many connections as
  * such a share can serve. More loops would each wake for fewer messages. Thread-safe.
  */
-public final class LeaseLoops {
+public final class ScaledLoops {
     static final int CONNECTIONS_PER_LOOP = 100;
     private static final int LOOPS_MAX = 16;
 
@@ -28,13 +28,13 @@ public final class LeaseLoops {
         }
     }
 
-    private final IntFunction<EventLoopGroup> newLoop;
+    private final Supplier<EventLoopGroup> newLoop;
     private final List<Loop> loops = new CopyOnWriteArrayList<>();
 
-    /** @param newLoop makes a group of one loop, with the given number */
-    LeaseLoops(IntFunction<EventLoopGroup> newLoop) {
+    /** @param newLoop makes a group of one further loop */
+    ScaledLoops(EventLoopGroup first, Supplier<EventLoopGroup> newLoop) {
         this.newLoop = newLoop;
-        add();
+        first.forEach(loop -> loops.add(new Loop((EventLoop) loop, new AtomicInteger())));
     }
 
     /** The loop for the next connection. */
@@ -47,7 +47,7 @@ public final class LeaseLoops {
     }
 
     private Loop add() {
-        loops.add(new Loop(newLoop.apply(loops.size() + 1).next(), new AtomicInteger()));
+        loops.add(new Loop(newLoop.get().next(), new AtomicInteger()));
         return loops.getLast();
     }
 
