@@ -56,7 +56,7 @@ build_distribution() { # all artifacts, the test classes, and the launcher's cla
 }
 
 tagged_files() { # tagged_files TAG
-  grep -rlE "^ *@(Arch)?Tag\(\"$1\"\)" -s -- {.,libraries,packaging,testing}/*/src/test/java | sed 's:^\./::' || true
+  grep -rlE "^ *@(Arch)?Tag\(\"$1\"\)" -s -- {.,integrations,libraries,packaging,testing}/*/src/test/java | sed 's:^\./::' || true
 }
 
 class_names() { # class_names SUFFIX < FILES: a value for -Dtest

@@ -3,14 +3,13 @@ package io.muster;
 import io.muster.agent.Ownership;
 import io.muster.agent.Workload;
 import io.muster.agent.core.port.ElectionEntry;
-import io.muster.agent.shell.Agent;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.routes.Leader;
-import io.muster.routes.RouteSource;
 import io.muster.routes.RoutesWatch;
 import io.muster.task.Waits;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -23,10 +22,7 @@ import java.util.concurrent.TimeoutException;
  *
  * <pre>{@code
  * try (Candidacy candidacy = muster.enter("compactor")) {
- *     Ownership ownership = candidacy.awaitOwnership(Duration.ofDays(365)).orElseThrow();
- *     while (hasWork()) {
- *         ownership.guard(() -> compact(ownership.epoch()));   // throws NotOwnerException once the name is lost
- *     }
+ *     candidacy.whileOwner(Duration.ofSeconds(1), ownership -> compact(ownership.epoch()));
  * }
  * }</pre>
  *
@@ -38,15 +34,15 @@ import java.util.concurrent.TimeoutException;
 public final class Candidacy implements AutoCloseable {
     private static final long SLICE_NS = 100_000_000;
 
-    private final Agent agent;
     private final ElectionEntry entry;
-    private final RouteSource routes;
     private final int nodeId;
+    private final NameOwner nameOwner;
+    private final Runnable leave;
 
-    Candidacy(Agent agent, ElectionEntry entry, RouteSource routes, int nodeId) {
-        this.agent = agent;
+    Candidacy(ElectionEntry entry, int nodeId, NameOwner nameOwner, Runnable leave) {
         this.entry = entry;
-        this.routes = routes;
+        this.nameOwner = nameOwner;
+        this.leave = leave;
         this.nodeId = nodeId;
     }
 
@@ -61,6 +57,29 @@ public final class Candidacy implements AutoCloseable {
     }
 
     /**
+     * Runs {@code job} repeatedly on this thread whenever this member owns the name, and returns when this candidacy or its member is closed. It goes on after an
+     * expired lease, a lost name and a refused entry. The job may close the candidacy.
+     *
+     * <p>Each run is a guarded action, and is interrupted like that of a {@linkplain Workloads#periodic periodic job}. A run that throws an exception is logged,
+     * and repeated after a second or more. After three in a row, this member {@linkplain Ownership#giveUp gives the name up}, and stays a candidate.
+     *
+     * @param pause the time from the end of one run to the start of the next; may be zero
+     * @throws InterruptedException if the application interrupts this thread
+     * @since 0.7.0
+     */
+    public void whileOwner(Duration pause, Workloads.Job job) throws InterruptedException {
+        OwnerLoop loop =
+                new OwnerLoop(Objects.requireNonNull(pause, "the pause"), Objects.requireNonNull(job, "the job"));
+        while (!hasLeft()) {
+            Optional<Ownership> owned = await(Waits.deadlineNs(Duration.ofDays(1)), this::validOwnership);
+            if (owned.isPresent()) {
+                Duration delay = loop.run(owned.get());
+                completes(entry.left(), Waits.deadlineNs(delay));
+            }
+        }
+    }
+
+    /**
      * Waits until this member {@linkplain #ownership owns} the name. The entry stays after a timeout. A timeout of zero or less checks once; a
      * very long one means no limit.
      *
@@ -68,13 +87,13 @@ public final class Candidacy implements AutoCloseable {
      * @throws MusterException FAILED_PRECONDITION while the cluster refuses the entry; the message has the reason
      */
     public Optional<Ownership> awaitOwnership(Duration timeout) throws InterruptedException {
-        return await(Waits.deadlineNs(timeout), deadlineNs -> {
-            Ownership last = entry.ownership();
-            // No second check of its validity: the end of a suspension that began meanwhile would signal no change.
-            return last != null && last.awaitValid(until(deadlineNs)) && !hasLeft()
-                    ? Optional.of(last)
-                    : Optional.empty();
-        });
+        return await(Waits.deadlineNs(timeout), unlessRefused(this::validOwnership));
+    }
+
+    private Optional<Ownership> validOwnership(long deadlineNs) throws InterruptedException {
+        Ownership last = entry.ownership();
+        // No second check of its validity: the end of a suspension that began meanwhile would signal no change.
+        return last != null && last.awaitValid(until(deadlineNs)) && !hasLeft() ? Optional.of(last) : Optional.empty();
     }
 
     /**
@@ -86,11 +105,11 @@ public final class Candidacy implements AutoCloseable {
      * @throws MusterException FAILED_PRECONDITION while the cluster refuses the entry; the message has the reason
      */
     public Optional<Leader> awaitOwner(Duration timeout) throws InterruptedException {
-        RoutesWatch watch = routes.watch(change -> entry.signal());
+        Optional<RoutesWatch> watch = nameOwner.watch(entry::signal);
         try {
-            return await(Waits.deadlineNs(timeout), this::owner);
+            return await(Waits.deadlineNs(timeout), unlessRefused(this::owner));
         } finally {
-            watch.close();
+            watch.ifPresent(RoutesWatch::close);
         }
     }
 
@@ -99,7 +118,7 @@ public final class Candidacy implements AutoCloseable {
         if (offset < 0 || !awaitRoutes(offset, deadlineNs)) {
             return Optional.empty();
         }
-        Optional<Leader> owner = routes.leaderOf(name(), 0);
+        Optional<Leader> owner = nameOwner.current();
         Ownership last = entry.ownership();
         return owner.isEmpty() || owner.get().nodeId() != nodeId || (last != null && last.awaitValid(until(deadlineNs)))
                 ? owner
@@ -111,7 +130,7 @@ public final class Candidacy implements AutoCloseable {
         long leftNs;
         do {
             leftNs = deadlineNs - System.nanoTime();
-            if (routes.awaitOffset(offset, Duration.ofNanos(Math.min(leftNs, SLICE_NS)))) {
+            if (nameOwner.awaitOffset(offset, Duration.ofNanos(Math.min(leftNs, SLICE_NS)))) {
                 return true;
             }
         } while (leftNs > SLICE_NS && !hasLeft());
@@ -122,27 +141,40 @@ public final class Candidacy implements AutoCloseable {
         Optional<T> ask(long deadlineNs) throws InterruptedException;
     }
 
+    private <T> Check<T> unlessRefused(Check<T> check) {
+        return deadlineNs -> {
+            String refusal = entry.refusal();
+            if (!refusal.isEmpty()) {
+                throw new MusterException(ErrorCode.FAILED_PRECONDITION, refusal);
+            }
+            return check.ask(deadlineNs);
+        };
+    }
+
     private <T> Optional<T> await(long deadlineNs, Check<T> check) throws InterruptedException {
         while (true) {
             CompletableFuture<Void> change = entry.nextChange();
             if (hasLeft()) {
                 return Optional.empty();
             }
-            String refusal = entry.refusal();
-            if (!refusal.isEmpty()) {
-                throw new MusterException(ErrorCode.FAILED_PRECONDITION, refusal);
-            }
             Optional<T> result = check.ask(deadlineNs);
-            if (result.isPresent()) {
+            if (result.isPresent() || !completes(change, deadlineNs)) {
                 return result;
             }
-            try {
-                change.get(deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS);
-            } catch (TimeoutException e) {
-                return Optional.empty();
-            } catch (ExecutionException e) {
-                throw new AssertionError(e);
-            }
+        }
+    }
+
+    private static boolean completes(CompletableFuture<Void> event, long deadlineNs) throws InterruptedException {
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
+        }
+        try {
+            event.get(deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS);
+            return true;
+        } catch (TimeoutException e) {
+            return false;
+        } catch (ExecutionException e) {
+            throw new AssertionError(e);
         }
     }
 
@@ -164,6 +196,6 @@ public final class Candidacy implements AutoCloseable {
      */
     @Override
     public void close() {
-        agent.leave(entry);
+        leave.run();
     }
 }

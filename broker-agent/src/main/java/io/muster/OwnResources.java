@@ -49,6 +49,14 @@ final class OwnResources {
         return work;
     }
 
+    /** False if {@link #workOf} would refuse the workload for a lack of resources. */
+    boolean hasAny(Workload workload, Set<String> declared, Set<String> singletons) {
+        return !named.isEmpty()
+                || takesAll
+                || !Restricted.of(workload).equals(HandledResources.ALL)
+                || !singletons.containsAll(declared);
+    }
+
     private Workload restrict(Workload workload, Set<String> declared) {
         if (!named.isEmpty()) {
             return Workloads.only(named, workload);

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -136,6 +137,56 @@ public final class Workloads {
     public static Workload periodicWithCheckpoint(ScheduledExecutorService scheduler, Schedule schedule, Job job) {
         return new PeriodicWorkload(
                 scheduler, new CalendarTimetable(schedule), new JobCheckpoints(), JobEnvironment.SYSTEM, job);
+    }
+
+    /**
+     * A workload that runs {@code step} repeatedly for each key of a set that the application {@linkplain KeyedWorkload#setKeys supplies}, on the
+     * owner of the key's partition. Each step is a {@linkplain Ownership#guard guarded action} on a virtual thread of its own, so a key that
+     * blocks delays no other. A key never has two steps at a time. Its first one starts as soon as this member has the key and its partition.
+     *
+     * <p>A step that throws is logged, counted, and retried after the pause or a backoff of a second to a minute, whichever is longer. The cluster's
+     * health names the key as for a {@linkplain #periodic periodic job}. The partition stays, and the rollout gate stays open.
+     *
+     * <p>A hand-over interrupts the steps that outlast the release timeout, and waits for them.
+     *
+     * @param pause the time from the end of a key's step to the start of its next
+     * @throws IllegalArgumentException unless {@code pause} is positive
+     * @since 0.7.0
+     */
+    public static KeyedWorkload perKey(Duration pause, KeyJob step) {
+        if (!Objects.requireNonNull(pause, "the pause").isPositive()) {
+            throw new IllegalArgumentException(
+                    "The pause between the steps of a key is " + pause + "; make it positive.");
+        }
+        return new KeyedWorkload(pause, step);
+    }
+
+    /**
+     * Like {@link #perKey(Duration, KeyJob)}, for a long-lived worker, such as the consumer of a queue. <b>The call is not guarded: the worker
+     * must run each of its steps in {@link Ownership#guard}.</b> It is started again a second after it has returned or was refused.
+     *
+     * <p>A hand-over or the removal of its key interrupts it as soon as it is between two steps, or else at the release timeout. The next owner waits
+     * for its end, as for {@link Workload#release}.
+     *
+     * @since 0.7.0
+     */
+    public static KeyedWorkload perKey(KeyJob worker) {
+        return new KeyedWorkload(null, worker);
+    }
+
+    /**
+     * The work of one key; see {@link #perKey(Duration, KeyJob)}.
+     *
+     * @since 0.7.0
+     */
+    @FunctionalInterface
+    public interface KeyJob {
+        /**
+         * Runs once.
+         *
+         * @param ownership that of the key's partition, whose keys share its epoch, checkpoint and load. It also ends when the key is removed
+         */
+        void run(String key, Ownership ownership) throws Exception;
     }
 
     /**

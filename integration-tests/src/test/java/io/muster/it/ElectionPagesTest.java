@@ -32,9 +32,8 @@ public class ElectionPagesTest {
             class Pages {
                 static Candidacy latch(Muster muster, Cleanup cleanup) { %s return latch; }
                 static long compacted;
-                static boolean hasWork() { return compacted == 0; }
-                static long compact(long epoch) { return compacted = epoch; }
-                static long compactor(Muster muster) throws Exception { compacted = 0; %s return compacted; }
+                static void compact(long epoch) { compacted = epoch; Thread.currentThread().interrupt(); }
+                static long compactor(Muster muster) { try { %s } catch (InterruptedException stopped) {} return compacted; }
             }
             """;
 
@@ -105,6 +104,15 @@ public class ElectionPagesTest {
 
             assertThat(first).isPositive().isLessThan(second);
         }
+    }
+
+    /** The suite "camel" runs that file against ZooKeeper. */
+    @Test
+    void theCodeOfTheCutOverIsThatOfItsTest() throws IOException {
+        String test = Files.readString(Path.of("../examples/camel/src/test/java/service/CutOverIT.java"));
+
+        assertThat(test).containsIgnoringWhitespaces(block("cut-over.md", "both-locks"));
+        assertThat(test).containsIgnoringWhitespaces(block("cut-over.md", "both-services"));
     }
 
     /** The suite "consumers" compiles that file, so the default build needs no Curator. */

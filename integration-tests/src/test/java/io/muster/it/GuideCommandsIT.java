@@ -116,6 +116,18 @@ class GuideCommandsIT {
     }
 
     @Test
+    void theSurvivorsTakeTheKeysOfAKilledNode() throws Exception {
+        open("keyed-workers");
+        runOnALaptop("Syncer", "```sh keyed-workers-laptop\n", "```sh keyed-workers-kill\n");
+
+        String synced = "(?m)^synced (\\S+) ";
+        String survivors = Files.readString(dir.resolve("node1.log")) + Files.readString(dir.resolve("node2.log"));
+        assertThat(Script.found(synced, Files.readString(dir.resolve("node3.log"))))
+                .isNotEmpty()
+                .isSubsetOf(Script.found(synced, survivors));
+    }
+
+    @Test
     void theRoutedServiceStoresEachOrderAtItsOwner() throws Exception {
         open("routed-service");
         String printed = runOnALaptop("OrderService", "```sh routed-service-laptop\n", "```sh routed-service-kill\n");

@@ -145,7 +145,7 @@ class ProseTest {
     /** Of modules and examples. Not the whole tree: other modules write to their build directories meanwhile. */
     private static List<Path> sourceRoots() throws IOException {
         List<Path> roots = new ArrayList<>();
-        for (String group : List.of("", "libraries", "packaging", "testing", "examples")) {
+        for (String group : List.of("", "integrations", "libraries", "packaging", "testing", "examples")) {
             try (Stream<Path> projects = Files.list(Path.of("..", group))) {
                 projects.map(project -> project.resolve("src/main/java"))
                         .filter(Files::isDirectory)

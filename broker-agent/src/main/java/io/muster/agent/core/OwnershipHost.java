@@ -3,11 +3,13 @@ package io.muster.agent.core;
 import io.muster.agent.core.port.AgentOutputs;
 import io.muster.agent.core.port.JobUpdate;
 import io.muster.agent.core.port.OwnershipHandle;
+import io.muster.agent.core.port.WorkerThreads;
 import io.muster.agent.core.report.JobReports;
 import io.muster.agent.core.report.LoadMeter;
 import io.muster.agent.core.report.LongActions;
 import io.muster.agent.core.session.FeedIntake;
 import io.muster.metadata.image.MetadataImage;
+import java.util.Optional;
 
 /** Passes what the application does with an ownership to the parts of the agent that report it. Any thread may call it. */
 final class OwnershipHost implements OwnershipHandle.Host {
@@ -56,5 +58,10 @@ final class OwnershipHost implements OwnershipHandle.Host {
     @Override
     public void jobChanged(OwnershipHandle ownership, JobUpdate job) {
         jobs.changed(ownership, job);
+    }
+
+    @Override
+    public Optional<WorkerThreads> simulatedThreads() {
+        return outputs.simulatedThreads();
     }
 }

@@ -257,7 +257,7 @@ final class AgentRig implements AgentOutputs, AgentListener {
                         Instant.EPOCH, Instant.EPOCH, failure == null ? null : ApplicationText.line(failure), null);
         jobs.put(ownership, after);
         JobPort.of(ownership)
-                .report(new JobUpdate(this, after.state(), true, after.state().getFailures(), null, () -> {}));
+                .report(new JobUpdate(this, after.state(), true, after.state().getFailures(), true, null, () -> {}));
     }
 
     // ---- time

@@ -69,6 +69,7 @@ class JobReportsTest {
                         state,
                         true,
                         state.getFailures(),
+                        true,
                         Duration.ofSeconds(10),
                         () -> ordered.add(ownership.partition().number())));
     }
@@ -84,7 +85,7 @@ class JobReportsTest {
         OwnershipHandle ownership = (OwnershipHandle)
                 new AgentRig().leading(1, AgentRig.ME).core.ownerships().getFirst();
         JobState daily = JobState.newBuilder().setSchedule("pause 24h").build();
-        reports.changed(ownership, new JobUpdate("daily", daily, false, 0, null, () -> {}));
+        reports.changed(ownership, new JobUpdate("daily", daily, false, 0, true, null, () -> {}));
         assertThat(heartbeat().getJobs(0).getHasRun()).isFalse();
 
         change(ownership, IDLE);

@@ -5,6 +5,7 @@ import io.muster.controller.decide.cluster.RaiseLevel;
 import io.muster.controller.decide.cluster.RecordTiming;
 import io.muster.controller.liveness.FailureDetector;
 import io.muster.controller.observed.ObservedStatus;
+import io.muster.controller.placement.election.DormantSlots;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
@@ -30,7 +31,9 @@ public final class Duties {
     private final OperationsDuty operations;
     private final HandOverDuty handOvers;
     private final ForgetDuty forgetting;
+    private final UnusedNamesDuty unusedNames;
     private final ParkingLog parking;
+    private DormantSlots dormant = new DormantSlots(MetadataImage.EMPTY);
 
     private boolean recordingTiming;
 
@@ -69,14 +72,15 @@ public final class Duties {
                 observed.optionalHandOvers(),
                 pace,
                 events);
-        this.leaderless = new RetryDuty(commands, RetryDuty.Kind.ELECTIONS, nowNs);
+        this.leaderless = RetryDuty.elections(commands, () -> dormant, nowNs);
         this.resources = new ResourceDuty(commands, nowNs);
         this.balance = new BalanceDuty(commands, settings, observed.recentFailures()::current, pace, nowNs);
         this.recentFailures = new StallDuty(observed, settings, nowNs);
-        this.drops = new RetryDuty(commands, RetryDuty.Kind.DROPS, nowNs);
+        this.drops = RetryDuty.drops(commands, nowNs);
         this.operations = new OperationsDuty(commands, settings, observed.recentFailures()::current, nowNs);
         this.handOvers = new HandOverDuty(commands, observed.ownerRequests(), balance, operations, nowNs);
         this.forgetting = new ForgetDuty(commands, failures, settings, nowNs);
+        this.unusedNames = new UnusedNamesDuty(commands, nowNs);
         this.parking = new ParkingLog(settings);
         onImageReplaced(image, nowNs);
         first.run(image, nowNs);
@@ -84,6 +88,7 @@ public final class Duties {
 
     /** The image was replaced by a snapshot. Commands that are under way are still answered. */
     public void onImageReplaced(MetadataImage image, long nowNs) {
+        dormant = new DormantSlots(image);
         fencing.load(image);
         releases.load(image, nowNs);
         resources.load(image);
@@ -101,6 +106,7 @@ public final class Duties {
     }
 
     public void onApplied(Applied applied, long nowNs) {
+        dormant.follow(applied);
         parking.onApplied(applied);
         fencing.follow(applied.delta());
         releases.follow(applied, nowNs);
@@ -126,6 +132,7 @@ public final class Duties {
         balance.run(committed, nowNs, clockMs);
         drops.run(committed, nowNs);
         forgetting.run(committed, nowNs, clockMs);
+        unusedNames.run(committed, nowNs);
     }
 
     /** How the brokers are, as the duties see it. */
@@ -142,7 +149,7 @@ public final class Duties {
         next = Math.min(next, Math.min(resources.nextNs(committed), operations.nextNs(committed)));
         next = Math.min(next, Math.min(fencing.nextNs(nowNs), releases.nextNs(nowNs)));
         next = Math.min(next, Math.min(drops.nextNs(committed), recentFailures.nextNs(committed)));
-        next = Math.min(next, handOvers.nextNs(nowNs));
+        next = Math.min(next, Math.min(handOvers.nextNs(nowNs), unusedNames.nextNs()));
         return Math.max(Math.min(next, forgetting.nextNs()), nowNs);
     }
 

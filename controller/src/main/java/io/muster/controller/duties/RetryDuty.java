@@ -2,11 +2,13 @@ package io.muster.controller.duties;
 
 import io.muster.controller.decide.balance.RetryDrops;
 import io.muster.controller.decide.handover.GrantLeaderless;
+import io.muster.controller.placement.election.DormantSlots;
 import io.muster.controller.submit.Errors;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.MetadataImage;
-import io.muster.metadata.image.PartitionSets;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** Repeats a command while the image has partitions that may be waiting for it, so a controller failover forgets none. Not thread-safe. */
 final class RetryDuty {
@@ -15,7 +17,7 @@ final class RetryDuty {
     /** With more leaderless partitions, elections are retried less often. */
     private static final int MANY = 50_000;
 
-    enum Kind {
+    private enum Kind {
         /** Urgent: it precedes the requests of clients. */
         ELECTIONS,
         DROPS
@@ -23,10 +25,25 @@ final class RetryDuty {
 
     private final DutyCommands commands;
     private final Kind kind;
+    private final Predicate<MetadataImage> isNeeded;
     private long nextNs;
     private boolean inProgress;
 
-    RetryDuty(DutyCommands commands, Kind kind, long nowNs) {
+    /** @param dormant of the committed image */
+    static RetryDuty elections(DutyCommands commands, Supplier<DormantSlots> dormant, long nowNs) {
+        return new RetryDuty(commands, Kind.ELECTIONS, _ -> dormant.get().awaitingLeaderCount() > 0, nowNs);
+    }
+
+    static RetryDuty drops(DutyCommands commands, long nowNs) {
+        return new RetryDuty(
+                commands,
+                Kind.DROPS,
+                image -> image.sets().unsettledCount() > 0 || image.sets().isAnyOfWrongSize(),
+                nowNs);
+    }
+
+    private RetryDuty(DutyCommands commands, Kind kind, Predicate<MetadataImage> isNeeded, long nowNs) {
+        this.isNeeded = isNeeded;
         this.commands = commands;
         this.kind = kind;
         this.nextNs = nowNs;
@@ -60,9 +77,6 @@ final class RetryDuty {
     }
 
     long nextNs(MetadataImage committed) {
-        PartitionSets sets = committed.sets();
-        boolean isNeeded =
-                kind == Kind.DROPS ? sets.unsettledCount() > 0 || sets.isAnyOfWrongSize() : sets.leaderlessCount() > 0;
-        return isNeeded && !inProgress ? nextNs : Long.MAX_VALUE;
+        return !inProgress && isNeeded.test(committed) ? nextNs : Long.MAX_VALUE;
     }
 }

@@ -107,7 +107,7 @@ public final class ReplicaShortage {
         List<Integer> over = indexes()
                 .filter(b -> brokers.isLive(b)
                         && brokers.isFull(b)
-                        && brokers.replicas(b) > brokers.broker(b).replicaLimit())
+                        && brokers.planned(b) > brokers.broker(b).replicaLimit())
                 .mapToObj(brokers::id)
                 .toList();
         return over.isEmpty()

@@ -48,7 +48,9 @@ public final class WaitingMoves {
 
     private static String runningWork(Observation observation, PartitionState state) {
         long actionMs = observation.oldestActionMs(state);
-        return (actionMs > 0 ? "a guarded action" : "the release") + " has been running for "
+        String key = observation.jobs().awaitedKey(state);
+        return (actionMs > 0 ? "a guarded action" : "the release") + (key.isEmpty() ? "" : " of the key '" + key + "'")
+                + " has been running for "
                 + Lengths.words(Duration.ofSeconds((actionMs > 0 ? actionMs : observation.releasingMs(state)) / 1_000));
     }
 

@@ -76,6 +76,12 @@ public final class ObservedJobs {
                 .map(JobRecord::state);
     }
 
+    /** The key whose worker has outlasted the release of the partition; empty if there is none. */
+    public String awaitedKey(PartitionState state) {
+        Entry entry = reports.of(state);
+        return entry != null && isCurrent(entry, state) ? entry.state().getAwaitedKey() : "";
+    }
+
     public Activity activity(PartitionState state) {
         Entry entry = reports.of(state);
         if (observation.service(state) == Service.PAUSED) {

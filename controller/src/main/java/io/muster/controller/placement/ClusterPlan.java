@@ -6,6 +6,7 @@ import io.muster.controller.placement.count.PartitionGroup;
 import io.muster.controller.placement.count.ReplicaMoves;
 import io.muster.controller.placement.count.ReplicaTable;
 import io.muster.controller.placement.count.TotalEvenness;
+import io.muster.controller.placement.election.Dormancy;
 import io.muster.controller.placement.load.CapacityLeft;
 import io.muster.controller.placement.load.ClusterLoads;
 import io.muster.controller.placement.load.LoadBalancer;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Chooses destinations, and evens out a cluster: each {@linkplain PartitionGroup group}, heaviest first, and then the totals of the groups of
  * one weight. If any load is reported, the {@link LoadBalancer} evens it out instead. It counts the moves in progress as done. Each step
- * reduces what is outside the fair shares, so repeated planning ends (invariants 9 and 10). It omits co-located partitions. Not
+ * reduces what is outside the fair shares, so repeated planning ends (invariants 9 and 10). It omits co-located partitions, and does not count elections. Not
  * thread-safe; lives for one decision.
  */
 public final class ClusterPlan {
@@ -77,6 +78,7 @@ public final class ClusterPlan {
         TreeMap<Long, List<ReplicaTable>> byWeight = new TreeMap<>(Comparator.reverseOrder());
         Map<Long, List<ReplicaTable>> parts = new HashMap<>();
         double load = 0;
+        List<ReplicaTable> uncounted = new ArrayList<>();
         for (PartitionGroup group : PartitionGroup.of(image)) {
             ReplicaTable table = new ReplicaTable(group, brokers);
             boolean isApart = !separation.neighbours(group.resource().id()).isEmpty();
@@ -90,6 +92,10 @@ public final class ClusterPlan {
                 if (isResizing || !budget.admits(state) || brokers.hasLeaderWithoutData(state)) {
                     table.freeze(p);
                 }
+            }
+            if (!group.isPool() && Dormancy.isOutsideBalance(image, group.resource())) {
+                uncounted.add(table);
+                continue;
             }
             byWeight.computeIfAbsent(group.weight(), weight -> new ArrayList<>())
                     .add(table);
@@ -107,6 +113,9 @@ public final class ClusterPlan {
                     .toList());
             tables.forEach(table -> capacity.take(table.group(), table.replicas()));
         }
+        // They are in no group, so only a need moves them.
+        CapacityLeft untouched = new CapacityLeft(brokers, 0);
+        uncounted.forEach(table -> moves(table, untouched, List.of(table)));
     }
 
     /** @param whole all partitions of the resource */

@@ -53,7 +53,7 @@ public final class SkippedTests {
     static List<String> find(Path root, Instant since) throws IOException {
         List<String> skips = new ArrayList<>();
         List<Path> modules = list(root, "*");
-        for (Path group : list(root, "{libraries,packaging,testing}")) {
+        for (Path group : list(root, "{integrations,libraries,packaging,testing}")) {
             modules.addAll(list(group, "*"));
         }
         for (Path module : modules) {

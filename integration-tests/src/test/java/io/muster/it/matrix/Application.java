@@ -66,6 +66,9 @@ abstract class Application {
     /** Checks what an operator sees of it after the event. */
     void assertShown(MusterAdmin admin) {}
 
+    /** Its last check, which may disturb it. */
+    void finish(MusterAdmin admin) {}
+
     long acknowledgedWrites() {
         return ledger.acknowledged().cardinality();
     }

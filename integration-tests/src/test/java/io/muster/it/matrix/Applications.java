@@ -64,6 +64,9 @@ final class Applications {
         if (Api.HAS_ELECTIONS) {
             rows.add(new Election());
         }
+        if (Api.HAS_KEYED_WORK) {
+            rows.addAll(List.of(new KeyedWorkers(), new TurnTakers()));
+        }
         if (event == Event.JOIN) { // in a drain or a stop, its calls time out: see docs/hand-overs.md
             rows.add(callsInGuards());
         }

@@ -50,6 +50,12 @@ class GuidesTest {
     /** {@code DocBlocksTest} looks for these fences. */
     enum Guide {
         JOB_RUNNER("hourly-job", "Billing", "", "```java job-runner\n", "```properties job-runner-settings\n"),
+        KEYED_WORKERS(
+                "keyed-workers",
+                "Syncer",
+                "```java keyed-workers-stand-ins\n",
+                "```java keyed-workers\n",
+                "```properties keyed-workers-settings\n"),
         ROUTED_SERVICE(
                 "routed-service",
                 "OrderService",

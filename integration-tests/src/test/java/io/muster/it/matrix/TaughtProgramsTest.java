@@ -39,8 +39,9 @@ class TaughtProgramsTest {
             Map.entry("recipes.md: Stores that lock", "locked-store"),
             Map.entry("recipes.md: End a frozen owner's connection", "slot-reader"),
             Map.entry("recipes.md: Confirm before acknowledging", "closes-store"),
-            Map.entry("recipes.md: Spring Integration's leader roles", "election"),
-            Map.entry("elections.md: Elections", "election"),
+            Map.entry("keyed-workers.md: Program", GuidesTest.Guide.KEYED_WORKERS.row),
+            Map.entry("keyed-workers.md: Run it on a laptop", GuidesTest.Guide.KEYED_WORKERS.row),
+            Map.entry("elections.md: Elections", "turn-takers"),
             Map.entry("from-curator.md: LeaderLatch", "election"),
             Map.entry("recipes.md: A daily job", "daily-job"));
 
@@ -49,6 +50,8 @@ class TaughtProgramsTest {
             ".guard",
             ".enter(",
             ".hold(",
+            ".perKey(",
+            ".whileOwner(",
             ".periodic(",
             ".periodicWithCheckpoint(",
             ".saveCheckpoint(",

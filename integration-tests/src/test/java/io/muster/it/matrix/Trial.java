@@ -91,6 +91,7 @@ final class Trial {
         }
         // A partition that is changing hands has no owner to read from. A lost write never returns.
         eventually(application -> unless(application.lostWrites() == 0, "acknowledged writes are lost"));
+        cluster.applications.forEach(application -> application.finish(cluster.admin));
     }
 
     private Map<Application, Map<Integer, Ownership>> owners() {

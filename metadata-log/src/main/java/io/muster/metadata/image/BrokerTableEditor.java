@@ -161,13 +161,14 @@ final class BrokerTableEditor {
                 broker.toRecord().toBuilder().setWorkload(record.getWorkload()).build()));
     }
 
-    void candidacy(CandidacyRecord record) {
-        putEntry(current(record.getBrokerId(), record.getBrokerEpoch()), record.getName(), record.getEntryId());
+    /** @param offset 0 if the log keeps no queue */
+    void candidacy(CandidacyRecord record, long offset) {
+        putEntry(current(record.getBrokerId(), record.getBrokerEpoch()), record.getName(), record.getEntryId(), offset);
     }
 
     /** Unlike {@link #put}, it does not measure the broker's other entries again. */
-    private void putEntry(Broker broker, String name, long entryId) {
-        Broker next = broker.withEntry(name, entryId);
+    private void putEntry(Broker broker, String name, long entryId, long offset) {
+        Broker next = broker.withEntry(name, entryId, offset);
         remember(broker.id());
         bytes += (next.entries().size() - broker.entries().size()) * MetadataSize.ofNames(Set.of(name));
         brokers = brokers.assoc(broker.id(), next);
@@ -177,7 +178,7 @@ final class BrokerTableEditor {
     void endEntries(Resource resource) {
         for (Broker broker : List.copyOf(brokers.values())) {
             if (broker.isCandidate(resource)) {
-                putEntry(broker, resource.name(), 0);
+                putEntry(broker, resource.name(), 0, 0);
             }
         }
     }

@@ -179,7 +179,8 @@ final class ImageEditor {
             case BROKER_ENDPOINTS -> brokers.endpoints(record.getBrokerEndpoints());
             case BROKER_DATA -> brokers.data(record.getBrokerData());
             case BROKER_WORKLOAD -> brokers.workload(record.getBrokerWorkload());
-            case CANDIDACY -> brokers.candidacy(record.getCandidacy());
+            case CANDIDACY ->
+                brokers.candidacy(record.getCandidacy(), Feature.ELECTION_QUEUE.isIn(formatLevel) ? offset : 0);
             case BROKER_INVENTORY -> brokers.inventory(record.getBrokerInventory());
             case UNCLEAN_ELECTION ->
                 record.getUncleanElection().getSlotsList().forEach(partitions::get); // they must exist

@@ -114,6 +114,7 @@ public record JobRecord(
                 .setSchedule(line(state.getSchedule()))
                 .setZone(line(state.getZone()))
                 .setError(line(state.getError()))
+                .setAwaitedKey(line(state.getAwaitedKey()))
                 .setNextRunMs(bounded(state.getNextRunMs()))
                 .setRunningSinceMs(bounded(state.getRunningSinceMs()))
                 .setLastStartMs(bounded(state.getLastStartMs()))

@@ -324,6 +324,17 @@ public final class MetadataImage {
         return work(broker).replicaSlots().mapToObj(this::partitionAt);
     }
 
+    /** The replicas that count against the broker's limit: all but those that {@linkplain PartitionState#mayBeDormant may be dormant}. */
+    public int replicasTakingRoom(int broker) {
+        BrokerWork held = work(broker);
+        return held.replicas() - RoaringBitmap.andCardinality(held.slots, sets().maybeDormant);
+    }
+
+    /** The broker's replicas of names that an entry has created, and that have an owner. */
+    public int ownedElectionsOn(int broker) {
+        return RoaringBitmap.andCardinality(work(broker).slots, sets().ownedElections);
+    }
+
     /** True if the broker neither leads nor releases a partition. */
     public boolean hasNothing(int broker) {
         BrokerWork held = work(broker);

@@ -23,6 +23,7 @@ public final class PartitionSets {
             new RoaringBitmap(),
             new RoaringBitmap(),
             new RoaringBitmap(),
+            new RoaringBitmap(),
             0,
             PersistentTreeMap.empty(),
             PartitionLoads.EMPTY);
@@ -35,6 +36,10 @@ public final class PartitionSets {
     final RoaringBitmap underReplicated;
     final RoaringBitmap belowMinReady;
     final RoaringBitmap maybeDormant;
+
+    /** The partitions that an entry has created, while they have an owner. */
+    final RoaringBitmap ownedElections;
+
     final int pausedLeaderless;
     final PersistentTreeMap<Integer, PinRecord> pins;
     private final PartitionLoads loads;
@@ -48,6 +53,7 @@ public final class PartitionSets {
             RoaringBitmap underReplicated,
             RoaringBitmap belowMinReady,
             RoaringBitmap maybeDormant,
+            RoaringBitmap ownedElections,
             int pausedLeaderless,
             PersistentTreeMap<Integer, PinRecord> pins,
             PartitionLoads loads) {
@@ -61,6 +67,7 @@ public final class PartitionSets {
         this.underReplicated = underReplicated;
         this.belowMinReady = belowMinReady;
         this.maybeDormant = maybeDormant;
+        this.ownedElections = ownedElections;
         this.pausedLeaderless = pausedLeaderless;
     }
 
@@ -69,7 +76,7 @@ public final class PartitionSets {
         return new BrokerWork.SlotIterator(leaderless.getIntIterator());
     }
 
-    /** The first partitions of resources with the optional property that are not paused, and that nobody leads or releases. */
+    /** See {@link PartitionState#mayBeDormant}. */
     public IntStream maybeDormant() {
         return maybeDormant.stream();
     }

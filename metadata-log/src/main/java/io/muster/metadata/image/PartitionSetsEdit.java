@@ -2,6 +2,7 @@ package io.muster.metadata.image;
 
 import io.muster.log.v1.PartitionLoadRecord;
 import io.muster.log.v1.PinRecord;
+import io.muster.metadata.image.resource.Resource;
 import org.jspecify.annotations.Nullable;
 import org.organicdesign.fp.collections.PersistentTreeMap;
 import org.roaringbitmap.RoaringBitmap;
@@ -20,6 +21,7 @@ final class PartitionSetsEdit {
     private static final int BELOW_MIN_READY = 64;
     private static final int PAUSED_LEADERLESS = 128;
     private static final int MAYBE_DORMANT = 256;
+    private static final int OWNED_ELECTION = 512;
 
     private final PartitionSets before;
     private @Nullable RoaringBitmap leaderless;
@@ -30,6 +32,7 @@ final class PartitionSetsEdit {
     private @Nullable RoaringBitmap underReplicated;
     private @Nullable RoaringBitmap belowMinReady;
     private @Nullable RoaringBitmap maybeDormant;
+    private @Nullable RoaringBitmap ownedElections;
     private int pausedLeaderless;
     private PersistentTreeMap<Integer, PinRecord> pins;
     private PartitionLoads loads;
@@ -80,6 +83,9 @@ final class PartitionSetsEdit {
         if ((changed & MAYBE_DORMANT) != 0) {
             maybeDormant = flip(maybeDormant, before.maybeDormant, slot, now & MAYBE_DORMANT);
         }
+        if ((changed & OWNED_ELECTION) != 0) {
+            ownedElections = flip(ownedElections, before.ownedElections, slot, now & OWNED_ELECTION);
+        }
         if ((changed & PAUSED_LEADERLESS) != 0) {
             pausedLeaderless += (now & PAUSED_LEADERLESS) != 0 ? 1 : -1;
         }
@@ -99,7 +105,7 @@ final class PartitionSetsEdit {
         }
         boolean led = state.leader() != PartitionState.NONE;
         int wanted = state.resource().replicationFactor();
-        return (led ? 0 : LEADERLESS | whyLeaderless(state))
+        return (led ? asElection(state) : LEADERLESS | whyLeaderless(state))
                 | (state.isHandingOver() || state.isMoving() ? UNSETTLED : 0)
                 | (led && state.leader() != state.replica(0) ? NOT_PREFERRED : 0)
                 | (state.isFullyReady() && state.replicaCount() >= wanted ? 0 : NOT_READY)
@@ -108,15 +114,14 @@ final class PartitionSetsEdit {
                 | (state.isBelowMinReady() ? BELOW_MIN_READY : 0);
     }
 
-    private static int whyLeaderless(PartitionState state) {
-        if (state.resource().isPaused()) {
-            return PAUSED_LEADERLESS;
-        }
-        return state.partition() == 0
-                        && !state.isHandingOver()
-                        && state.resource().hasOptionalProperty()
-                ? MAYBE_DORMANT
+    private static int asElection(PartitionState state) {
+        return state.partition() == 0 && state.resource().policy().properties().containsKey(Resource.ELECTION_PROPERTY)
+                ? OWNED_ELECTION
                 : 0;
+    }
+
+    private static int whyLeaderless(PartitionState state) {
+        return state.resource().isPaused() ? PAUSED_LEADERLESS : state.mayBeDormant() ? MAYBE_DORMANT : 0;
     }
 
     private static RoaringBitmap flip(@Nullable RoaringBitmap copy, RoaringBitmap original, int slot, int member) {
@@ -139,6 +144,7 @@ final class PartitionSetsEdit {
                 underReplicated == null ? before.underReplicated : underReplicated,
                 belowMinReady == null ? before.belowMinReady : belowMinReady,
                 maybeDormant == null ? before.maybeDormant : maybeDormant,
+                ownedElections == null ? before.ownedElections : ownedElections,
                 pausedLeaderless,
                 pins,
                 freed.isEmpty() ? loads : loads.without(freed));

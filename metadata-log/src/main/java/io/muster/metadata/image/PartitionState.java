@@ -335,6 +335,15 @@ public sealed class PartitionState {
         return releasing != NONE;
     }
 
+    /** True for the first partition of a resource with the optional property, if it is not paused, and nobody leads or releases it. */
+    public boolean mayBeDormant() {
+        return leader == NONE
+                && partition == 0
+                && !isHandingOver()
+                && !resource.isPaused()
+                && resource.hasOptionalProperty();
+    }
+
     public boolean isMoving() {
         return (adding | removing) != 0;
     }

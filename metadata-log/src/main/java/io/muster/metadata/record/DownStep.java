@@ -12,7 +12,21 @@ import io.muster.log.v1.SnapshotHeader;
  * <p>There is one constant for each level above {@link LogCodec#OLDEST_RUNNING_LEVEL}, in order.
  */
 enum DownStep {
-    ;
+    FROM_10 {
+        @Override
+        void record(Record.Builder record) {
+            if (record.getBroker().getEntryOffsetsCount() > 0) {
+                record.getBrokerBuilder().clearEntryOffsets();
+            }
+        }
+
+        @Override
+        void chunk(SnapshotChunk.Builder chunk) {
+            if (chunk.getBroker().getEntryOffsetsCount() > 0) {
+                chunk.getBrokerBuilder().clearEntryOffsets();
+            }
+        }
+    };
 
     static DownStep from(int level) {
         return values()[level - LogCodec.OLDEST_RUNNING_LEVEL - 1];

@@ -11,7 +11,8 @@ public enum Feature {
     ELECTION_RECORDS(7, "unclean elections appear in the metrics and in 'muster health'"),
     TRUSTED_PROOF_OF_DEATH(9, "a leased resource can move at once on proof of death (--proof-of-death always)"),
     JOB_RECORDS(9, "a periodic job saves its next run, its time zone and the outcome of its last run"),
-    CANDIDACY(9, "a running member can enter and leave an election (Muster.enter)");
+    CANDIDACY(9, "a running member can enter and leave an election (Muster.enter)"),
+    ELECTION_QUEUE(10, "the candidate that has waited longest wins an election");
 
     private final int level;
     private final String meaning;

@@ -22,7 +22,7 @@ public final class LogCodec {
     public static final int OLDEST_RUNNING_LEVEL = 9;
 
     /** The highest format level that this software reads. What is written is the log's own level, a fact in it. */
-    public static final int NEWEST_LEVEL = 9;
+    public static final int NEWEST_LEVEL = 10;
 
     /**
      * The largest size of an entry in bytes. For an entry above 4 MB, Ratis fails the request and makes the leader step

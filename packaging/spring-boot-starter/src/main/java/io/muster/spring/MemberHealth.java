@@ -16,6 +16,9 @@ record MemberHealth(boolean isUp, Map<String, Object> details) {
             new MemberHealth(false, Map.of("problems", List.of("the application has not joined yet, or has left")));
 
     static MemberHealth of(MemberLifecycle lifecycle) {
+        if (lifecycle.awaitsDemand()) {
+            return new MemberHealth(true, Map.of("state", "the application has not asked for a member"));
+        }
         return lifecycle.member().map(member -> of(member.health())).orElse(ABSENT);
     }
 

@@ -18,10 +18,14 @@ final class MemberLifecycle implements SmartLifecycle, ApplicationListener<Conte
     private final ApplicationContext context;
     private final ObjectProvider<Muster> members;
     private final MemberCloser closer;
+    private final boolean joinsOnDemand;
     private volatile @Nullable Muster member;
     private volatile boolean stopped;
 
-    MemberLifecycle(ApplicationContext context, ObjectProvider<Muster> members, MemberCloser closer) {
+    /** @param joinsOnDemand see {@link JoinOnDemand} */
+    MemberLifecycle(
+            ApplicationContext context, ObjectProvider<Muster> members, MemberCloser closer, boolean joinsOnDemand) {
+        this.joinsOnDemand = joinsOnDemand;
         this.context = context;
         this.closer = closer;
         this.members = members;
@@ -33,7 +37,24 @@ final class MemberLifecycle implements SmartLifecycle, ApplicationListener<Conte
             throw new IllegalStateException(
                     "This application has left its Muster cluster. Start a new application context to join again.");
         }
-        Muster joined = members.getObject();
+        if (!joinsOnDemand) {
+            manage(members.getObject());
+        }
+    }
+
+    /** The starter has created the member. */
+    void created(Muster joined) {
+        if (joinsOnDemand) {
+            manage(joined);
+        }
+    }
+
+    /** True until an application that joins on demand asks for its member. */
+    boolean awaitsDemand() {
+        return joinsOnDemand && member == null && !stopped;
+    }
+
+    private void manage(Muster joined) {
         member = joined;
         closer.closeLater(joined);
         // Muster's own threads are daemons, and not every application has a web server that keeps the process alive.

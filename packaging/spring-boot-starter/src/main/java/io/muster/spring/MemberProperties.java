@@ -36,6 +36,7 @@ import org.springframework.core.env.StandardEnvironment;
  *   <li>{@code muster.cluster-id}: formats the node's directory before the first start; see {@link Muster.Builder#formatIfBlank}
  *   <li>{@code muster.dev}: true for a temporary cluster of one node instead of the configured one; see {@link Muster.Builder#dev}
  *   <li>{@code muster.enabled}: false if the application is not to join
+ *   <li>{@code muster.leader-roles}: the roles of Spring Integration whose endpoints run on one node at a time
  * </ul>
  *
  * <p>So {@code MUSTER_NODE_ID} in the environment means the same to Spring as to Muster. Stateless.
@@ -48,7 +49,8 @@ final class MemberProperties {
     private static final ConfigurationPropertyName ENABLED = PREFIX.append("enabled");
 
     private static final ConfigurationPropertyName DEV = PREFIX.append("dev");
-    private static final Set<ConfigurationPropertyName> OWN = Set.of(CONFIG, CLUSTER_ID, ENABLED, DEV);
+    private static final ConfigurationPropertyName LEADER_ROLES = PREFIX.append("leader-roles");
+    private static final Set<ConfigurationPropertyName> OWN = Set.of(CONFIG, CLUSTER_ID, ENABLED, DEV, LEADER_ROLES);
 
     /** Keys whose value is a list of name=value. */
     private static final List<ConfigurationPropertyName> MAPS =
@@ -128,6 +130,13 @@ final class MemberProperties {
 
     static boolean isDev(Environment environment) {
         return Binder.get(environment).bind(DEV, Bindable.of(Boolean.class)).orElse(false);
+    }
+
+    static List<String> leaderRoles(Environment environment) {
+        return Binder.get(environment).bind(LEADER_ROLES, Bindable.listOf(String.class)).orElse(List.of()).stream()
+                .filter(role -> !role.isBlank())
+                .distinct()
+                .toList();
     }
 
     static boolean isEnabled(Environment environment) {

@@ -2,12 +2,14 @@ package io.muster.spring;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.muster.DataDirectory;
+import io.muster.InternalBuilder;
 import io.muster.Muster;
 import io.muster.Workloads;
 import io.muster.agent.Workload;
 import io.muster.client.MusterAdmin;
 import io.muster.error.MusterException;
 import io.muster.exit.ExitHandler;
+import io.muster.logging.SafeLogger;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +23,8 @@ import org.springframework.boot.autoconfigure.condition.AnyNestedCondition;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.NoneNestedConditions;
+import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationContext;
@@ -42,7 +46,8 @@ import org.springframework.util.StringValueResolver;
 /**
  * Makes an application that has a {@link Workload} bean a member of a cluster. Several such beans share the work: each has the resource of
  * its bean's name. A method with {@code @Scheduled(scheduler = "muster")} makes it a member too; see {@link MusterSchedulingAutoConfiguration}.
- * So does a bean that requires {@link Muster}, for example to {@linkplain Muster#enter enter an election}.
+ * So do {@code muster.leader-roles}, a bean that requires {@link Muster}, and the first {@code getObject()} of an {@code ObjectProvider} of it, for
+ * example to {@linkplain Muster#enter enter an election}.
  *
  * <p>The application joins when its context is ready, the web server included, and hands its work over before any of that closes. A bean that takes
  * {@link Muster} or {@link MusterAdmin} makes it join while that bean is made; one that takes an {@code ObjectProvider} of them does not.
@@ -64,6 +69,8 @@ import org.springframework.util.StringValueResolver;
 @ConditionalOnClass(Muster.class)
 @Conditional({MusterAutoConfiguration.OnEnabled.class, MusterAutoConfiguration.OnWork.class})
 public class MusterAutoConfiguration {
+    private static final SafeLogger LOG = SafeLogger.of(MusterAutoConfiguration.class);
+
     /** This application as a member. */
     @Bean
     @Lazy
@@ -75,7 +82,9 @@ public class MusterAutoConfiguration {
             ObjectProvider<DataDirectory> data,
             ObjectProvider<MusterCustomizer> customizers,
             ObjectProvider<MusterScheduler> scheduler,
-            ExitHandler onFailure) {
+            ExitHandler onFailure,
+            ConfigurableApplicationContext context,
+            ObjectProvider<MemberLifecycle> lifecycle) {
         Muster.Builder builder = MemberProperties.builder(environment)
                 .onFailure(onFailure)
                 .shutdownHook(false); // Spring's own closes the context, and that closes the member in its turn
@@ -84,15 +93,36 @@ public class MusterAutoConfiguration {
         customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
         scheduler.ifAvailable(methods -> methods.declareOn(builder, workloads.keySet()));
         try {
-            return workloads.isEmpty()
-                    ? builder.join()
-                    : builder.join(
-                            workloads.size() == 1
-                                    ? workloads.values().iterator().next()
-                                    : Workloads.byResource(workloads));
+            Muster member = join(builder, workloads, context);
+            lifecycle.getObject().created(member);
+            return member;
         } catch (MusterException e) {
             throw isUnderTest() && !MemberProperties.isDev(environment) ? withAdviceForTests(e) : e;
         }
+    }
+
+    private static Muster join(
+            Muster.Builder builder, Map<String, Workload> workloads, ConfigurableApplicationContext context) {
+        if (workloads.size() != 1) {
+            return workloads.isEmpty() ? builder.join() : builder.join(Workloads.byResource(workloads));
+        }
+        Workload sole = workloads.values().iterator().next();
+        ConfigurableListableBeanFactory beans = context.getBeanFactory();
+        if (InternalBuilder.hasResources(builder, sole)
+                || !(MemberInjections.isRequired(beans) || MemberInjections.isProvided(beans))) {
+            return builder.join(sole);
+        }
+        // The application has the member at hand, so these are the callbacks of an election.
+        Muster member = builder.join();
+        context.addApplicationListener(event -> {
+            if (event instanceof ApplicationReadyEvent && !InternalBuilder.hasEntered(member, sole)) {
+                LOG.warn(
+                        "The Workload bean {} gets no calls: it has no resources, and has entered no election yet. Declare its resources in a"
+                                + " MusterCustomizer bean, or pass it to Muster.enter.",
+                        workloads.keySet().iterator().next());
+            }
+        });
+        return member;
     }
 
     private static boolean isUnderTest() {
@@ -125,8 +155,24 @@ public class MusterAutoConfiguration {
     }
 
     @Bean
-    MemberLifecycle musterLifecycle(ApplicationContext context, ObjectProvider<Muster> muster, MemberCloser closer) {
-        return new MemberLifecycle(context, muster, closer);
+    MemberLifecycle musterLifecycle(
+            ApplicationContext context,
+            ObjectProvider<Muster> muster,
+            MemberCloser closer,
+            ObjectProvider<JoinOnDemand> onDemand) {
+        return new MemberLifecycle(context, muster, closer, onDemand.getIfAvailable() != null);
+    }
+
+    @Bean
+    @Conditional(OnNoWork.class)
+    static JoinOnDemand musterJoinOnDemand() {
+        return new JoinOnDemand();
+    }
+
+    @Bean
+    @Conditional(OnLeaderRoles.class)
+    LeaderRoles musterLeaderRoles(ApplicationContext context, ObjectProvider<Muster> muster) {
+        return new LeaderRoles(MemberProperties.leaderRoles(context.getEnvironment()), context, muster);
     }
 
     @Bean
@@ -152,7 +198,7 @@ public class MusterAutoConfiguration {
         }
     }
 
-    /** True if the application has a workload or a scheduled method, or needs a member for its elections. */
+    /** True if the application has a workload, a scheduled method or a leader role, or takes a member for its elections. */
     static final class OnWork extends AnyNestedCondition {
         OnWork() {
             super(ConfigurationPhase.REGISTER_BEAN);
@@ -167,6 +213,56 @@ public class MusterAutoConfiguration {
         @ConditionalOnMissingBean(Muster.class)
         @Conditional(OnRequiredMember.class)
         static final class RequiresMember {}
+
+        @Conditional(OnLeaderRoles.class)
+        static final class HasLeaderRoles {}
+
+        @ConditionalOnMissingBean(Muster.class)
+        @Conditional(OnProvidedMember.class)
+        static final class MayAskForMember {}
+    }
+
+    /** True if only a provider has made {@link OnWork} true. */
+    static final class OnNoWork extends NoneNestedConditions {
+        OnNoWork() {
+            super(ConfigurationPhase.REGISTER_BEAN);
+        }
+
+        @ConditionalOnBean(Workload.class)
+        static final class HasWorkload {}
+
+        @Conditional(OnScheduledMethod.class)
+        static final class HasScheduledMethod {}
+
+        @Conditional(OnRequiredMember.class)
+        static final class RequiresMember {}
+
+        @Conditional(OnLeaderRoles.class)
+        static final class HasLeaderRoles {}
+    }
+
+    /** See {@link MemberInjections#isRequired}. */
+    static final class OnRequiredMember implements Condition {
+        @Override
+        public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+            return context.getBeanFactory() != null && MemberInjections.isRequired(context.getBeanFactory());
+        }
+    }
+
+    /** See {@link MemberInjections#isProvided}. */
+    static final class OnProvidedMember implements Condition {
+        @Override
+        public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+            return context.getBeanFactory() != null && MemberInjections.isProvided(context.getBeanFactory());
+        }
+    }
+
+    /** True if the application names a leader role. */
+    static final class OnLeaderRoles implements Condition {
+        @Override
+        public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+            return !MemberProperties.leaderRoles(context.getEnvironment()).isEmpty();
+        }
     }
 
     /** True if a method names Muster's scheduler. */

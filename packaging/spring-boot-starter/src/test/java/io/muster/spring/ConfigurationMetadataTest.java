@@ -38,6 +38,11 @@ class ConfigurationMetadataTest {
                 String.class,
                 "UUID of the cluster. If it is set, the storage directory is formatted before the first start.",
                 null));
+        properties.add(property(
+                "leader-roles",
+                String.class,
+                "The roles of Spring Integration whose endpoints run on one node at a time.",
+                null));
         for (ConfigKey<?> key : ConfigKeys.all()) {
             properties.add(property(
                     key.name(),

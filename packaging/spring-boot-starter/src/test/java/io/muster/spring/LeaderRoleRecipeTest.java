@@ -17,8 +17,6 @@ import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AutoClose;
@@ -38,7 +36,7 @@ import org.springframework.integration.leader.Context;
 import org.springframework.integration.leader.event.OnGrantedEvent;
 import org.springframework.integration.support.SmartLifecycleRoleController;
 
-/** Runs "Spring Integration's leader roles" with the code from docs/recipes.md. */
+/** A program that publishes the leader events itself, as the manual of 0.6.0 showed, keeps working. */
 @Tag("gate")
 @Timeout(120)
 class LeaderRoleRecipeTest {
@@ -160,13 +158,11 @@ class LeaderRoleRecipeTest {
     }
 
     private static URLClassLoader compile(Path dir) throws IOException {
-        Matcher code = Pattern.compile("(?s)```java leader-role\n(.*?)```")
-                .matcher(Files.readString(Path.of("../../docs/recipes.md")));
-        assertThat(code.find()).as("docs/recipes.md has the block").isTrue();
+        String code = Files.readString(Path.of("src/test/resources/leader-role-recipe.txt"));
         String imports = PACKAGES.stream().map(name -> "import " + name + ".*;").collect(Collectors.joining());
         Path source = Files.writeString(
                 dir.resolve("PollerRole.java"),
-                imports + "import org.springframework.context.ApplicationEventPublisher;" + code.group(1));
+                imports + "import org.springframework.context.ApplicationEventPublisher;" + code);
         String classPath = System.getProperty("java.class.path");
         assertThat(ToolProvider.getSystemJavaCompiler()
                         .run(null, null, null, "-proc:none", "-parameters", "-cp", classPath, source.toString()))

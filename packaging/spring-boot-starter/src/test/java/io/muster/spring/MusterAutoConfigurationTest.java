@@ -35,7 +35,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.DisposableBean;
-import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.actuate.health.Status;
@@ -450,7 +449,7 @@ class MusterAutoConfigurationTest {
         }
     }
 
-    record MayRoute(ObjectProvider<Muster> provider, Optional<Muster> optional) {}
+    record MayRoute(Optional<Muster> optional) {}
 
     @Test
     void aBeanThatRequiresTheMemberMayEnterAnElectionWithoutOtherWork() {

@@ -43,6 +43,7 @@ public final class FakeOwnership implements Ownership {
     private boolean suspended;
     private volatile long endedNanos;
     private volatile double load = 1;
+    private volatile int partitions;
     private volatile String givenUpFor = "";
     private volatile Map<String, String> properties = Map.of();
 
@@ -148,6 +149,16 @@ public final class FakeOwnership implements Ownership {
         return givenUpFor;
     }
 
+    /**
+     * Sets the value of {@code resource().partitions()}, which maps keys to partitions.
+     *
+     * @since 0.7.0
+     */
+    public FakeOwnership withPartitions(int count) {
+        partitions = count;
+        return this;
+    }
+
     /** Sets the value of {@code resource().properties()}. */
     public FakeOwnership withProperties(Map<String, String> newProperties) {
         properties = newProperties;
@@ -207,7 +218,7 @@ public final class FakeOwnership implements Ownership {
         FakeReplicas replicated = replicas;
         return new ResourceDetails(
                 partition.resource(),
-                partition.number() + 1,
+                Math.max(partitions, partition.number() + 1),
                 replicated == null ? 1 : replicated.count(),
                 replicated != null,
                 Map.of(),

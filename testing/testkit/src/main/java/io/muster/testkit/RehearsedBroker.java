@@ -1,6 +1,8 @@
 package io.muster.testkit;
 
+import io.muster.Candidacy;
 import io.muster.agent.Partition;
+import io.muster.agent.Workload;
 import io.muster.agent.core.base.LocalData;
 import io.muster.routes.Routes;
 import io.muster.testkit.sim.work.SimHost;
@@ -84,6 +86,16 @@ public final class RehearsedBroker {
      */
     public void data(String dataId, Collection<Partition> stored) {
         host.data().accept(new LocalData(dataId, List.copyOf(stored)));
+    }
+
+    /**
+     * Simulates {@code Muster.enter}. Nothing may block in a rehearsal, so use the callbacks of {@code workload}, {@link Candidacy#ownership} and
+     * {@link Candidacy#close}. A check finds the owner with {@code ownersOf(name, 0)}.
+     *
+     * @since 0.7.0
+     */
+    public Candidacy enter(String name, Workload workload) {
+        return host.elections().apply(name, workload);
     }
 
     /** Adds a line of the workload to the trace of the run. */

@@ -3,6 +3,7 @@ package io.muster.agent.core.port;
 import io.muster.agent.Partition;
 import io.muster.rpc.v1.LeaseRequest;
 import io.muster.rpc.v1.SessionUp;
+import java.util.Optional;
 
 /**
  * What the core asks its shell to do. Every method returns at once; the result is a later input of the core. All but {@link
@@ -65,6 +66,11 @@ public interface AgentOutputs {
      * AgentCore.ownershipChanged}. Called from any thread.
      */
     void ownershipChanged(OwnershipHandle ownership);
+
+    /** See {@link JobPort#simulatedThreads}. */
+    default Optional<WorkerThreads> simulatedThreads() {
+        return Optional.empty();
+    }
 
     /** The application's entries in elections; always the same instance. */
     ElectionEntries entries();

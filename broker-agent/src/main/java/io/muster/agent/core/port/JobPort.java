@@ -53,6 +53,11 @@ public interface JobPort {
     /** Shows the job to operators and to the rollout gate. The first call belongs into {@code lead}: a served partition without it has no job. */
     default void report(JobUpdate job) {}
 
+    /** Present in a simulation. */
+    default Optional<WorkerThreads> simulatedThreads() {
+        return Optional.empty();
+    }
+
     /** The broker's newest image. */
     default Optional<MetadataImage> image() {
         return Optional.empty();

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param job identifies it, because a workload may forward its calls to several jobs
  * @param hasRun a run has ended under this ownership
  * @param ownFailures how many of the state's failures happened under this ownership
+ * @param blamesProcess false if its failures are no evidence against this process, as those of single keys
  * @param untilOverdue negative if it is overdue already; null if it never will be
  * @param runNow asks for one run; not called on the agent's thread
  */
@@ -18,9 +19,10 @@ public record JobUpdate(
         JobState state,
         boolean hasRun,
         long ownFailures,
+        boolean blamesProcess,
         @Nullable Duration untilOverdue,
         Runnable runNow) {
     /** The ownership has a job that starts later. */
     public static final JobUpdate PENDING =
-            new JobUpdate("pending", JobState.getDefaultInstance(), false, 0, null, () -> {});
+            new JobUpdate("pending", JobState.getDefaultInstance(), false, 0, false, null, () -> {});
 }

@@ -91,6 +91,11 @@ final class OwnershipJobs implements JobPort {
     }
 
     @Override
+    public Optional<WorkerThreads> simulatedThreads() {
+        return host.simulatedThreads();
+    }
+
+    @Override
     public Optional<MetadataImage> image() {
         return Optional.of(host.image());
     }

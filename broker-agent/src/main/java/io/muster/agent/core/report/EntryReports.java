@@ -70,6 +70,7 @@ public final class EntryReports {
     public void led(Ownership ownership) {
         ElectionEntry entry = entries.of(ownership.partition());
         if (entry != null) {
+            LOG.info("Broker {} owns the election {}, at epoch {}", me, entry.name(), ownership.epoch());
             entry.leads(ownership);
         }
     }

@@ -106,8 +106,8 @@ public final class JobReports implements AgentListener {
         }
         Job before = jobs.put(update.job(), new Job(ownership, update, clock.getAsLong()));
         long newFailures = update.ownFailures() - (before == null ? 0 : before.update.ownFailures());
-        if (newFailures != 0) {
-            group.failures += Math.max(0, newFailures);
+        group.failures += Math.max(0, newFailures);
+        if (newFailures != 0 && update.blamesProcess()) {
             failing.changed(ownership, update.ownFailures(), update.state().getError());
         }
         Job job = shown(jobs);
@@ -121,13 +121,14 @@ public final class JobReports implements AgentListener {
     }
 
     /**
-     * A partition has one report: that of its first failing job, or else of the first that has run. The controller keeps the previous owner's
+     * A partition has one report: that of its first failing job, or else of the first periodic one that has run. The controller keeps the previous owner's
      * failure until it hears of a run.
      */
     private static Job shown(Map<Object, Job> jobs) {
         return Collections.min(
                 jobs.values(),
                 Comparator.comparing((Job job) -> !job.update.state().getFailing())
+                        .thenComparing(job -> !job.update.blamesProcess())
                         .thenComparing(job -> !job.update.hasRun()));
     }
 

@@ -204,7 +204,12 @@ final class BalanceRound implements ClusterPlan.Proposals {
             if (transitions.anchor(state) == null) {
                 needs.all(purpose, state)
                         .filter(need -> need.canProceed() && (need.destination() == NONE || purpose == Purpose.PIN))
-                        .forEach(need -> plan().move(state, need.source(), need.destination()));
+                        .forEach(need -> plan().move(
+                                        state,
+                                        need.source(),
+                                        need.destination() != NONE
+                                                ? need.destination()
+                                                : transitions.elections().nextInQueue(state)));
             }
         }
     }

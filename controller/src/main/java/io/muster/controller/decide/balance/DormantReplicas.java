@@ -44,7 +44,7 @@ final class DormantReplicas {
 
     private Optional<Integer> holder(PartitionState state) {
         return IntStream.range(0, brokers.size())
-                .filter(b -> brokers.isLive(b) && brokers.use(b) == BrokerUse.OPEN && !brokers.isFull(b))
+                .filter(b -> brokers.isLive(b) && brokers.use(b) == BrokerUse.OPEN)
                 .filter(b -> !state.hasReplica(brokers.id(b)) && !brokers.handles(b, state.resource()))
                 .boxed()
                 .min(Comparator.comparingInt(brokers::replicas));

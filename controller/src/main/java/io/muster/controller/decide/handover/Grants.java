@@ -172,7 +172,9 @@ public final class Grants {
         if (next == NONE) {
             return false;
         }
-        transitions.moves().settle(give(s, s.edit(), next).build());
+        transitions
+                .moves()
+                .settle(give(s, s.edit(), elections.orLongerWaiting(s, next)).build());
         return true;
     }
 

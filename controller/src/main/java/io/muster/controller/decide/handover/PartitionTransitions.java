@@ -16,6 +16,7 @@ import io.muster.controller.decide.copies.RestartElection;
 import io.muster.controller.decide.need.Needs;
 import io.muster.controller.placement.election.Elections;
 import io.muster.controller.placement.rules.BrokerIndex;
+import io.muster.controller.placement.rules.Candidacies;
 import io.muster.controller.placement.rules.Neighbours;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.PassedOverRecord;
@@ -24,6 +25,9 @@ import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionChanges;
 import io.muster.metadata.image.PartitionEdit;
 import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.image.resource.Resource;
+import io.muster.metadata.record.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -47,6 +51,7 @@ public final class PartitionTransitions {
     private final Needs needs;
     private final LostCopies lostCopies;
     private final ChangeTally tally = new ChangeTally();
+    private final List<Record> requeued = new ArrayList<>();
 
     /** The brokers that get no partitions only because of a fencing hold. */
     private final Set<Integer> silent;
@@ -151,8 +156,19 @@ public final class PartitionTransitions {
 
     /** Bypasses the rules for the last copy; for {@link LostCopies}. Every change passes here, so the brokers' room is exact. */
     void putUnprotected(PartitionState state) {
-        brokers.countChange(changes.get(state.slot()), state);
+        PartitionState before = changes.get(state.slot());
+        if (before.leader() != state.leader() && before.leader() != NONE && before.partition() == 0) {
+            requeue(brokers.broker(brokers.indexOf(before.leader())), before.resource());
+        }
+        brokers.countChange(before, state);
         changes.put(state);
+    }
+
+    /** A candidate that loses the name goes to the end of the queue. */
+    private void requeue(Broker owner, Resource resource) {
+        if (owner.isCandidate(resource) && Feature.ELECTION_QUEUE.isIn(image.formatLevel())) {
+            requeued.add(Candidacies.record(owner, resource.name()));
+        }
     }
 
     PartitionState protect(PartitionState next) {
@@ -218,6 +234,7 @@ public final class PartitionTransitions {
                     Record.newBuilder().setPartitionChanges(changes.toRecord()).build());
         }
         if (!changes.isEmpty()) {
+            records.addAll(requeued);
             tally.uncleanRecord().ifPresent(records::add);
             if (!passedOver().isEmpty()) {
                 records.add(Record.newBuilder()

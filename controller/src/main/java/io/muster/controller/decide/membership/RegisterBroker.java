@@ -256,7 +256,8 @@ public record RegisterBroker(
             if (!new Departure(transitions, record.getBrokerId()).takeAll(formerOwner)) {
                 return piece(transitions, suspicions);
             }
-            records.addAll(transitions.records());
+            // The registration has ended the entries of the last process.
+            transitions.records().stream().filter(each -> !each.hasCandidacy()).forEach(records::add);
             records.addAll(suspicions.records());
             tail = Sentences.join(transitions.summary(), suspicions.summary());
         }

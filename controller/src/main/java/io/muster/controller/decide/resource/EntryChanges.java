@@ -7,12 +7,13 @@ import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.handover.PartitionTransitions;
 import io.muster.controller.placement.rules.BrokerIndex;
-import io.muster.log.v1.CandidacyRecord;
+import io.muster.controller.placement.rules.Candidacies;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.Record;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.record.Feature;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -35,15 +36,10 @@ final class EntryChanges {
 
     /** @param entryId 0 to leave the election */
     void put(String name, long entryId) {
-        broker = broker.withEntry(name, entryId);
+        long offset = Feature.ELECTION_QUEUE.isIn(image.formatLevel()) ? image.nextOffset() : 0;
+        broker = broker.withEntry(name, entryId, offset);
         transitions.brokers().setEntries(broker);
-        entries.add(Record.newBuilder()
-                .setCandidacy(CandidacyRecord.newBuilder()
-                        .setBrokerId(broker.id())
-                        .setBrokerEpoch(broker.epoch())
-                        .setName(name)
-                        .setEntryId(entryId))
-                .build());
+        entries.add(Candidacies.record(broker, name));
         image.resource(name).ifPresent(resource -> follow(transitions.now(resource.slotOf(0))));
     }
 

@@ -27,7 +27,7 @@ final class MemoryRoom {
                 brokers.add(broker);
                 capacity += broker.capacity();
                 largest = Math.max(largest, broker.capacity());
-                replicas += image.work(broker.id()).replicas();
+                replicas += image.replicasTakingRoom(broker.id());
             }
         }
         // A broker holds one replica of a partition at most, whatever its capacity is.

@@ -1,5 +1,6 @@
 package io.muster.controller.placement.election;
 
+import io.muster.controller.placement.rules.Candidacies;
 import io.muster.controller.placement.rules.Handlers;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
@@ -32,6 +33,13 @@ public final class Dormancy {
                 && isOptional(image, state)
                 && image.mayBeLed(state)
                 && runners(image, state.resource()).findAny().isEmpty();
+    }
+
+    /** True if balancing neither moves the resource nor counts it: it has candidates, or no broker can run it. */
+    public static boolean isOutsideBalance(MetadataImage image, Resource resource) {
+        return resource.isOptional()
+                && (!Candidacies.of(image, resource).isEmpty()
+                        || runners(image, resource).findAny().isEmpty());
     }
 
     /** The partition's own copy of its resource does not follow a resize. */

@@ -63,8 +63,10 @@ public final class DormantSlots {
         return records.stream().anyMatch(Record::hasResourceSize)
                 || (!applied.delta().brokers().isEmpty()
                         && !records.stream()
-                                .allMatch(record ->
-                                        record.hasCandidacy() || record.hasResource() || record.hasPartitionChanges()));
+                                .allMatch(record -> record.hasCandidacy()
+                                        || record.hasResource()
+                                        || record.hasResourceRemoved()
+                                        || record.hasPartitionChanges()));
     }
 
     private void checkAll() {
@@ -99,6 +101,11 @@ public final class DormantSlots {
     /** The partitions that are meant to have no leader: the dormant ones, and those of paused resources. */
     public int restingCount() {
         return image.pausedLeaderlessCount() + dormant.getCardinality();
+    }
+
+    /** The partitions that have no leader, although they are meant to. */
+    public int awaitingLeaderCount() {
+        return image.sets().leaderlessCount() - restingCount();
     }
 
     /** The partitions that lack a ready replica, without the dormant ones. */

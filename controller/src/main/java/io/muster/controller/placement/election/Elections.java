@@ -10,8 +10,11 @@ import io.muster.controller.placement.rules.RecentFailures;
 import io.muster.controller.placement.rules.VersionPreference;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.broker.CodeTags;
+import io.muster.metadata.record.Feature;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
@@ -20,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Elects partition leaders. Within one set of candidates, the broker with the fewest leaders for its capacity wins. The counts include the
- * choices of this decision, so the work of a dead broker is spread. A method returns {@link PartitionState#NONE} if no broker qualifies. Not
+ * choices of this decision, so the work of a dead broker is spread. Among brokers that have entered an election, the one that has waited longest wins. A method returns {@link PartitionState#NONE} if no broker qualifies. Not
  * thread-safe; lives for one decision.
  */
 public final class Elections {
@@ -98,10 +101,52 @@ public final class Elections {
                 ? afterFailure(state, former)
                 : elect(Election.CLEAN, state, former);
         if (next == NONE && state.isReady(former) && brokers.mayLeadAsLastResort(state, former)) {
-            return former; // the target has been lost since the revoke
+            return orLongerWaiting(state, former); // the target has been lost since the revoke
         }
         next = next != NONE ? next : elect(Election.STATELESS, state, former);
         return next != NONE ? next : byUncleanPolicy(state, former);
+    }
+
+    /** The broker that has the replica of an election, unless another candidate is ahead of it in the queue. */
+    public int orLongerWaiting(PartitionState state, int holder) {
+        if (holder == NONE
+                || !hasQueue(state)
+                || state.isMoving()
+                || image.sets().isPinned(state.slot())) {
+            return holder;
+        }
+        Comparator<Integer> queue = Comparator.comparing((Integer id) -> !brokers.mayLead(state, id))
+                .thenComparingInt(id -> rank(state, id, neighbours.leaderOfAnchor(state), NONE))
+                .thenComparingLong(id -> waitsSince(state, brokers.indexOf(id)));
+        return IntStream.of(
+                        holder,
+                        entered(state, holder, Question.LEAD),
+                        entered(state, holder, Question.LEAD_AS_LAST_RESORT))
+                .filter(id -> id != NONE)
+                .boxed()
+                .min(queue)
+                .orElseThrow();
+    }
+
+    /** Where the only replica of an election moves; {@link PartitionState#NONE} for any other partition. */
+    public int nextInQueue(PartitionState state) {
+        return hasQueue(state) && state.replicaCount() == 1 && state.resource().replicationFactor() == 1
+                ? entered(state, state.leader(), Question.LEAD)
+                : NONE;
+    }
+
+    private boolean hasQueue(PartitionState state) {
+        return Feature.ELECTION_QUEUE.isIn(image.formatLevel())
+                && isExclusive(state)
+                && CodeTags.isSingleton(state.resource());
+    }
+
+    /** An entry from before the queue has waited longest. A broker that only has the singleton's code comes after all candidates. */
+    private long waitsSince(PartitionState state, int index) {
+        Broker broker = brokers.broker(index);
+        return broker.isCandidate(state.resource())
+                ? broker.entryOffsets().getOrDefault(state.resource().name(), 0L)
+                : Long.MAX_VALUE;
     }
 
     /** The successor of a leader whose replica a move removes: the leader of the anchor or the preferred replica, if possible. */
@@ -340,12 +385,13 @@ public final class Elections {
             return besideAnchor;
         }
         PartitionState avoided = neighbours.apartFrom(state);
+        PartitionState queued = hasQueue(state) ? state : null;
         int best = -1;
         int bestRank = Integer.MAX_VALUE;
         for (int b = 0; b < brokers.size(); b++) {
             if (brokers.id(b) != except && mayHost.test(b) && !state.hasReplica(brokers.id(b))) {
                 int rank = rank(state, brokers.id(b), besideAnchor, except);
-                if (rank < bestRank || (rank == bestRank && isBetterHost(avoided, b, best))) {
+                if (rank < bestRank || (rank == bestRank && isBetterHost(avoided, queued, b, best))) {
                     best = b;
                     bestRank = rank;
                 }
@@ -354,10 +400,12 @@ public final class Elections {
         return best < 0 ? NONE : brokers.id(best);
     }
 
-    private boolean isBetterHost(@Nullable PartitionState avoided, int a, int b) {
+    private boolean isBetterHost(@Nullable PartitionState avoided, @Nullable PartitionState queued, int a, int b) {
         boolean isAvoided = avoided != null && avoided.hasReplica(brokers.id(a));
-        return isAvoided == (avoided != null && avoided.hasReplica(brokers.id(b)))
-                ? brokers.loadWithOneMore(a) < brokers.loadWithOneMore(b)
-                : !isAvoided;
+        if (isAvoided != (avoided != null && avoided.hasReplica(brokers.id(b)))) {
+            return !isAvoided;
+        }
+        int order = queued == null ? 0 : Long.compare(waitsSince(queued, a), waitsSince(queued, b));
+        return order == 0 ? brokers.loadWithOneMore(a) < brokers.loadWithOneMore(b) : order < 0;
     }
 }

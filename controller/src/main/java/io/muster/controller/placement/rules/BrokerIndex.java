@@ -2,7 +2,6 @@ package io.muster.controller.placement.rules;
 
 import io.muster.log.v1.OperationRecord;
 import io.muster.log.v1.OperationState;
-import io.muster.metadata.image.BrokerWork;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
@@ -93,10 +92,12 @@ public final class BrokerIndex {
             ids[i] = broker.id();
             uses[i] = BrokerUse.of(image, broker);
             live[i] = broker.isUnfenced();
-            BrokerWork work = image.work(broker.id());
-            leaders[i] = work.leaders();
-            replicas[i] = work.replicas();
-            room[i] = room(broker, replicas[i]);
+            // Balancing does not count elections, so it would undo a choice that did.
+            int elections = image.ownedElectionsOn(broker.id());
+            int held = image.replicasTakingRoom(broker.id());
+            leaders[i] = Math.max(0, image.work(broker.id()).leaders() - elections);
+            replicas[i] = held - elections;
+            room[i] = room(broker, held);
             noteRoom(i);
             // A broker that names no rack is a failure domain of its own.
             Integer rack = broker.rack().isEmpty() ? null : rackNumbers.get(broker.rack());
@@ -443,7 +444,7 @@ public final class BrokerIndex {
     }
 
     /** The broker's replicas, with those that this decision has added, dropped or planned. */
-    int planned(int index) {
+    public int planned(int index) {
         return room(brokers[index], 0) - room[index];
     }
 
@@ -482,10 +483,10 @@ public final class BrokerIndex {
     }
 
     private void reserveDifference(PartitionState state, PartitionState other, int count) {
-        for (int i = 0; i < state.replicaCount(); i++) {
+        for (int i = 0; i < state.replicaCount() && !state.mayBeDormant(); i++) {
             int id = state.replica(i);
             boolean isInBoth = (i < other.replicaCount() && other.replica(i) == id) || other.hasReplica(id);
-            if (!isInBoth && indexOf(id) >= 0) {
+            if ((!isInBoth || other.mayBeDormant()) && indexOf(id) >= 0) {
                 reserve(indexOf(id), count);
             }
         }

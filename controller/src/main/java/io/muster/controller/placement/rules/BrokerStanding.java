@@ -28,7 +28,7 @@ public record BrokerStanding(
 
     /** A broker as the image has it, asked for a new replica. */
     public static BrokerStanding of(MetadataImage image, Handlers handlers, Broker broker, Resource resource) {
-        boolean isFull = BrokerIndex.room(broker, image.work(broker.id()).replicas()) <= 0;
+        boolean isFull = BrokerIndex.room(broker, image.replicasTakingRoom(broker.id())) <= 0;
         return new BrokerStanding(
                 broker,
                 BrokerUse.of(image, broker),

@@ -1,9 +1,12 @@
 package io.muster.controller.placement.rules;
 
+import io.muster.log.v1.CandidacyRecord;
+import io.muster.log.v1.Record;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.broker.CodeTags;
 import io.muster.metadata.image.resource.Resource;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -15,12 +18,14 @@ import java.util.stream.IntStream;
 public final class Candidacies {
     private Candidacies() {}
 
-    /** The ids of the running brokers that have entered. The entries of a fenced process apply again if it returns. */
+    /** The ids of the running brokers that have entered, the longest-waiting first. The entries of a fenced process apply again if it returns. */
     public static List<Integer> of(MetadataImage image, Resource resource) {
         return !CodeTags.isSingleton(resource)
                 ? List.of()
                 : image.brokerStream()
                         .filter(broker -> broker.isLive() && broker.isCandidate(resource))
+                        .sorted(Comparator.comparingLong(
+                                broker -> broker.entryOffsets().getOrDefault(resource.name(), 0L)))
                         .map(Broker::id)
                         .toList();
     }
@@ -29,6 +34,17 @@ public final class Candidacies {
     public static boolean isElection(MetadataImage image, Resource resource) {
         return resource.policy().properties().containsKey(Resource.ELECTION_PROPERTY)
                 || !of(image, resource).isEmpty();
+    }
+
+    /** The record of the broker's entry as it is, or of its end. */
+    public static Record record(Broker broker, String name) {
+        return Record.newBuilder()
+                .setCandidacy(CandidacyRecord.newBuilder()
+                        .setBrokerId(broker.id())
+                        .setBrokerEpoch(broker.epoch())
+                        .setName(name)
+                        .setEntryId(broker.entries().getOrDefault(name, 0L)))
+                .build();
     }
 
     /** The slots of the partitions that have a candidate. */

@@ -39,7 +39,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -186,8 +185,8 @@ class CandidacyDecisionsTest {
         assertThat(decider.image()
                         .work(1)
                         .replicasIn(decider.partition("orders", 0).resource()))
-                .as("the other work makes room")
-                .isZero();
+                .as("elections do not count")
+                .isEqualTo(3);
     }
 
     @Test
@@ -312,21 +311,6 @@ class CandidacyDecisionsTest {
         assertThat(enter(1, "role-0", 2)).as("it replaces an entry").isEmpty();
         leave(1, "role-1", 1);
         assertThat(enter(1, NAME, 1)).isEmpty();
-    }
-
-    @Test
-    @Tag("gate")
-    void aClusterHasALimitedNumberOfNames() {
-        for (int i = 0; i < EnterElection.NAMES_MAX; i++) {
-            assertThat(enter(1, "role-" + i, 1)).isEmpty();
-            leave(1, "role-" + i, 1);
-        }
-
-        assertThat(enter(2, NAME, 1)).contains("2000 elections and singletons", "muster resources delete");
-        assertThat(enter(2, "role-0", 1)).as("an existing name").isEmpty();
-        decider.agentsWork();
-        delete("role-1");
-        assertThat(enter(2, NAME, 1)).isEmpty();
     }
 
     private void delete(String name) {

@@ -30,6 +30,7 @@ import org.organicdesign.fp.collections.PersistentTreeMap;
  * @param version the version of its application; the default instance if none is recorded
  * @param workload the work that its process can run
  * @param entries the ids of this process's entries, by the name of the election
+ * @param entryOffsets since when each entry waits for its name; one from before format level 10 has none
  * @param minFormatLevel lowest log level it reads
  * @param maxFormatLevel highest log level it reads
  * @param endpoints addresses of the application, passed to routers unchanged
@@ -58,6 +59,7 @@ public record Broker(
         BrokerVersion version,
         HandledResources workload,
         Map<String, Long> entries,
+        Map<String, Long> entryOffsets,
         int minFormatLevel,
         int maxFormatLevel,
         Map<String, String> endpoints,
@@ -72,6 +74,7 @@ public record Broker(
     public Broker {
         configuredTags = Map.copyOf(configuredTags);
         entries = shared(entries);
+        entryOffsets = shared(entryOffsets);
         endpoints = Map.copyOf(endpoints);
     }
 
@@ -111,11 +114,25 @@ public record Broker(
         return isCandidate(resource) || !CodeTags.lacksAny(configuredTags, resource.requiredTags());
     }
 
-    /** @param entryId 0 to leave the election */
-    public Broker withEntry(String name, long entryId) {
-        PersistentTreeMap<String, Long> old = shared(entries);
-        Map<String, Long> next = entryId == 0 ? old.without(name) : old.assoc(name, entryId);
-        return with(next, state, stateSinceMs, reason, duty, orders, losses, absence);
+    /**
+     * @param entryId 0 to leave the election
+     * @param offset from when it waits; 0 if the log keeps no queue
+     */
+    public Broker withEntry(String name, long entryId, long offset) {
+        return with(
+                put(entries, name, entryId),
+                put(entryOffsets, name, entryId == 0 ? 0 : offset),
+                state,
+                stateSinceMs,
+                reason,
+                duty,
+                orders,
+                losses,
+                absence);
+    }
+
+    private static Map<String, Long> put(Map<String, Long> old, String name, long value) {
+        return value == 0 ? shared(old).without(name) : shared(old).assoc(name, value);
     }
 
     /** Each entry is a record of its own, so it must not copy the others. */
@@ -199,6 +216,7 @@ public record Broker(
                 r.getVersion(),
                 r.hasWorkload() ? HandledResources.of(r.getWorkload()) : HandledResources.UNKNOWN,
                 r.getEntriesMap(),
+                r.getEntryOffsetsMap(),
                 r.getMinFormatLevel(),
                 r.getMaxFormatLevel(),
                 r.getEndpointsMap(),
@@ -230,6 +248,7 @@ public record Broker(
                 .setMaxFormatLevel(maxFormatLevel)
                 .putAllEndpoints(new java.util.TreeMap<>(endpoints))
                 .putAllEntries(new java.util.TreeMap<>(entries))
+                .putAllEntryOffsets(new java.util.TreeMap<>(entryOffsets))
                 .setBrokerEpoch(epoch)
                 .setState(state)
                 .setStateSinceMs(stateSinceMs)
@@ -269,15 +288,25 @@ public record Broker(
 
     public Broker withState(BrokerStateRecord change, long nowMs, long clockMs, Duty newDuty, Losses newLosses) {
         Absence newAbsence = absence.changed(state, change, clockMs);
-        return with(entries, change.getState(), nowMs, change.getReason(), newDuty, orders, newLosses, newAbsence);
+        return with(
+                entries,
+                entryOffsets,
+                change.getState(),
+                nowMs,
+                change.getReason(),
+                newDuty,
+                orders,
+                newLosses,
+                newAbsence);
     }
 
     public Broker withOrders(BrokerOrders newOrders) {
-        return with(entries, state, stateSinceMs, reason, duty, newOrders, losses, absence);
+        return with(entries, entryOffsets, state, stateSinceMs, reason, duty, newOrders, losses, absence);
     }
 
     private Broker with(
             Map<String, Long> newEntries,
+            Map<String, Long> newEntryOffsets,
             BrokerState newState,
             long newSinceMs,
             String newReason,
@@ -301,6 +330,7 @@ public record Broker(
                 version,
                 workload,
                 newEntries,
+                newEntryOffsets,
                 minFormatLevel,
                 maxFormatLevel,
                 endpoints,

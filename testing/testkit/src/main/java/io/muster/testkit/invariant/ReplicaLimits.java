@@ -14,22 +14,28 @@ import org.jspecify.annotations.Nullable;
 public final class ReplicaLimits {
     private ReplicaLimits() {}
 
-    /** No batch raises a broker's replicas above its limit, except to list data that the broker already stores after a restore. */
+    /**
+     * No batch adds replicas to a broker above its limit, except to list data that the broker already stores after a restore. Dormant ones take no
+     * room, and may wake up where they are (elections.md).
+     */
     public static void check(Applied applied, Invariants invariants) {
         for (Broker broker : applied.after().brokers()) {
             if (broker.replicaLimit() > 0) {
                 int id = broker.id();
-                int held = applied.after().work(id).replicas();
+                int held = applied.after().replicasTakingRoom(id);
+                long woken = applied.delta().partitions().stream()
+                        .filter(change -> holds(change.before(), id) && holds(change.after(), id))
+                        .filter(change -> isDormant(change.before()) && !isDormant(change.after()))
+                        .count();
                 long found = additions(applied, id)
                         .map(PartitionChange::before)
                         .filter(before -> before != null && Generation.isUnconfirmed(before, applied.offset()))
                         .count();
                 invariants.judge(
                         13,
-                        held - found
+                        held - found - woken
                                 <= Math.max(
-                                        broker.replicaLimit(),
-                                        applied.before().work(id).replicas()),
+                                        broker.replicaLimit(), applied.before().replicasTakingRoom(id)),
                         () -> "a replica limit is exceeded: broker " + id + " has " + held + " of "
                                 + broker.replicaLimit() + " at offset " + applied.offset());
             }
@@ -61,6 +67,10 @@ public final class ReplicaLimits {
     private static Stream<PartitionChange> additions(Applied applied, int id) {
         return applied.delta().partitions().stream()
                 .filter(change -> holds(change.after(), id) && !holds(change.before(), id));
+    }
+
+    private static boolean isDormant(@Nullable PartitionState state) {
+        return state != null && state.mayBeDormant();
     }
 
     private static boolean holds(@Nullable PartitionState state, int id) {

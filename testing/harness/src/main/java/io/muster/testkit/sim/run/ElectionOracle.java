@@ -49,6 +49,7 @@ final class ElectionOracle {
         this.cluster = cluster;
         this.names = SimSettings.elections(cluster.features());
         cluster.invariants().observe(applied -> applied.delta().partitions().forEach(change -> check(applied, change)));
+        cluster.invariants().observe(new QueueOracle(cluster, names)::follow);
     }
 
     // ---- a healthy owner keeps the name

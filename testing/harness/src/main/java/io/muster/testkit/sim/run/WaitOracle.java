@@ -152,7 +152,7 @@ final class WaitOracle {
     private static IntStream freeHosts(MetadataImage image, PartitionState state) {
         return RackSpread.hosts(image, state).filter(id -> {
             int limit = image.broker(id).orElseThrow().replicaLimit();
-            return !state.hasReplica(id) && (limit == 0 || image.work(id).replicas() < limit);
+            return !state.hasReplica(id) && (limit == 0 || image.replicasTakingRoom(id) < limit);
         });
     }
 

@@ -17,6 +17,7 @@ import io.muster.controller.loop.DecisionMaker;
 import io.muster.controller.placement.rules.BrokerUse;
 import io.muster.controller.placement.rules.Candidacies;
 import io.muster.log.v1.CauseKind;
+import io.muster.log.v1.Record;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.CodeTags;
@@ -34,6 +35,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -92,6 +94,43 @@ class ElectionSimulationTest {
                                 honest.reply());
             }
         }));
+    }
+
+    @Test
+    void aCandidateLosesItsPlaceInTheQueue() {
+        assertCaught("28: a candidate has jumped the queue", CALM, deciding(new DecisionMaker() {
+            @Override
+            public <R> Decision<R> decide(Command<R> command, MetadataImage image, DecisionContext context) {
+                Decision<R> honest = command.decide(image, context);
+                if (!(command instanceof EnterElection enter)
+                        || honest.records().isEmpty()) {
+                    return honest;
+                }
+                String name = enter.entry().getName();
+                Stream<Record> repeated = image.brokerStream()
+                        .filter(other ->
+                                other.id() != enter.id() && other.entries().containsKey(name))
+                        .map(other -> Candidacies.record(other, name))
+                        .limit(1);
+                return new Decision<>(
+                        honest.cause(),
+                        Stream.concat(honest.records().stream(), repeated).toList(),
+                        honest.reply());
+            }
+        }));
+    }
+
+    @Test
+    void aRemovedKeyKeepsItsWorker() {
+        assertCaught(
+                "5: the key .* has a worker too many",
+                Mix.of(Set.of(SimFeature.KEYED_WORK), Set.of(), Set.of()),
+                new PlantedBugs() {
+                    @Override
+                    public boolean keepsRemovedKey() {
+                        return true;
+                    }
+                });
     }
 
     @Test

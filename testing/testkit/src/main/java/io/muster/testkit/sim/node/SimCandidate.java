@@ -123,7 +123,9 @@ public final class SimCandidate {
     }
 
     private boolean isOpen(ElectionEntry entry) {
-        return entry.equals(open.get(entry.name()));
+        return entry.workload() == UNUSED
+                ? entry.equals(open.get(entry.name()))
+                : !entry.left().isDone();
     }
 
     /** True if the name is an election of this run, and the process lacks its code. */
@@ -163,7 +165,7 @@ public final class SimCandidate {
 
     void granted(Ownership ownership) {
         ElectionEntry entry = entries.of(ownership.partition());
-        if (entry != null) {
+        if (entry != null && entry.workload() == UNUSED) {
             owned.put(ownership, entry);
         }
     }

@@ -103,7 +103,8 @@ public final class SimCluster {
                 new SimData(world, checks.invariants(), features),
                 checkpoints,
                 checks.invariants(),
-                bugs);
+                bugs,
+                features);
 
         Consumer<Applied> observer = applied -> {
             features.accepted(applied, shape.combined());

@@ -90,7 +90,8 @@ public record Mix(
                         SimFeature.OPTIONAL_SINGLETONS,
                         SimFeature.TRUSTED_PROOF_OF_DEATH,
                         SimFeature.ELECTIONS,
-                        SimFeature.OUTDATED_LISTS)),
+                        SimFeature.OUTDATED_LISTS,
+                        SimFeature.KEYED_WORK)),
                 0.55,
                 random);
         features.removeAll(INCIDENTAL);
@@ -157,6 +158,9 @@ public record Mix(
         }
         if (random.nextBoolean()) {
             features.add(SimFeature.OUTDATED_LISTS);
+        }
+        if (random.nextInt(3) == 0) {
+            features.add(SimFeature.KEYED_WORK);
         }
         return of(features, faults, commands).endingWith(incidents);
     }

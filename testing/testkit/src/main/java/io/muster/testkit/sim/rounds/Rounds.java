@@ -5,9 +5,11 @@ import io.muster.config.ControllerKeys;
 import io.muster.controller.placement.election.Dormancy;
 import io.muster.controller.placement.rules.RecentFailures;
 import io.muster.controller.placement.rules.Rollout;
+import io.muster.log.v1.Record;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.broker.CodeTags;
 import io.muster.testkit.invariant.FailureClass;
 import io.muster.testkit.invariant.HandledWork;
 import io.muster.testkit.invariant.ReplicaLimits;
@@ -63,6 +65,9 @@ public class Rounds {
     private long healedNs;
     private long deferredUntilNs;
 
+    /** A rehearsed application may pass a name around for ever, which is no restlessness of Muster's. */
+    private long batchesOfElections;
+
     /** @param trace receives a description of everything that happens; may be null */
     public Rounds(long seed, SimSetup setup, @Nullable Consumer<String> trace) {
         this(SimPlan.of(seed, Mix.REHEARSAL), PlantedBugs.NONE, setup, trace);
@@ -77,6 +82,9 @@ public class Rounds {
         this.cluster = new SimCluster(plan.shape(), plan.mix().features(), bugs, application, trace);
         cluster.invariants().observe(applied -> ReplicaLimits.check(applied, cluster.invariants()));
         cluster.invariants().observe(applied -> HandledWork.check(applied, cluster.invariants()));
+        if (setup != null) {
+            cluster.invariants().observe(applied -> batchesOfElections += isOfElections(applied) ? 1 : 0);
+        }
         List<String> entered = SimSettings.elections(cluster.features());
         cluster.calls()
                 .unhandled((id, partition) -> cluster.invariants()
@@ -88,6 +96,14 @@ public class Rounds {
         this.nemesis = new Nemesis(cluster, plan.mix().faults(), plan.faultEveryMs(), random.split());
         this.operator = new Operator(
                 cluster, random.split(), plan.requestEveryMs(), plan.mix().commands());
+    }
+
+    private static boolean isOfElections(Applied applied) {
+        return applied.delta().partitions().isEmpty()
+                ? applied.batch().getRecordsList().stream().anyMatch(Record::hasCandidacy)
+                : applied.delta().partitions().stream()
+                        .allMatch(change -> change.after() != null
+                                && CodeTags.isSingleton(change.after().resource()));
     }
 
     /** Runs for about {@code minutes} of simulated time. */
@@ -347,8 +363,10 @@ public class Rounds {
         long deadline = cluster.queue().nowNs() + CONVERGE_SECONDS * SECOND;
         MetadataImage before = cluster.invariants().image();
         long since = cluster.queue().nowNs();
+        long turnsBefore = batchesOfElections;
         while (cluster.queue().nowNs() - since < seconds * SECOND) {
             int entries = cluster.quorum().memory().committed().size();
+            long turns = batchesOfElections;
             releaseParked();
             cluster.runFor(SECOND);
             MetadataImage now = cluster.invariants().image();
@@ -356,17 +374,21 @@ public class Rounds {
                 deadline = cluster.queue().nowNs()
                         + CONVERGE_SECONDS * SECOND; // balancing resumes when a backoff or a suspicion ends
             }
-            if (now.nextOffset() != before.nextOffset()
-                    || cluster.quorum().memory().committed().size() != entries) {
-                before = now;
+            turns = batchesOfElections - turns;
+            if (now.nextOffset() != before.nextOffset() + turns
+                    || (turns == 0 && cluster.quorum().memory().committed().size() != entries)) {
                 since = cluster.queue().nowNs();
             }
+            before = now;
             cluster.invariants()
                     .judge(
                             9,
                             cluster.queue().nowNs() <= deadline,
                             "nothing happens and the log still grows, at offset " + now.nextOffset() + ": "
                                     + cluster.invariants().lastCause());
+        }
+        if (batchesOfElections != turnsBefore) {
+            converge("between two turns of an election");
         }
         Optional<String> missing = missing();
         requireConverged(missing.isEmpty(), "it had converged, was left alone, and now: " + missing.orElse(""));

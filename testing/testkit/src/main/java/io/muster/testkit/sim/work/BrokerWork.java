@@ -7,6 +7,7 @@ import io.muster.agent.core.port.Callback;
 import io.muster.agent.core.port.CallbackKind;
 import io.muster.agent.core.port.PreparationHandle;
 import io.muster.agent.core.port.ReleaseOutcome;
+import io.muster.agent.core.port.WorkerThreads;
 import java.io.IOException;
 import java.util.SplittableRandom;
 import java.util.concurrent.CancellationException;
@@ -86,6 +87,9 @@ public abstract class BrokerWork {
     }
 
     abstract void run(Callback callback, long takesNs);
+
+    /** Where the workers of keys run. */
+    public abstract WorkerThreads threads();
 
     /** The broker has become the owner of a partition. */
     public abstract void granted(Ownership ownership);

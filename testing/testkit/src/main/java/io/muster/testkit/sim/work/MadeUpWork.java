@@ -9,6 +9,7 @@ import io.muster.agent.core.port.Callback;
 import io.muster.agent.core.port.CallbackKind;
 import io.muster.agent.core.port.PreparationHandle;
 import io.muster.agent.core.port.ReleaseOutcome;
+import io.muster.agent.core.port.WorkerThreads;
 import io.muster.agent.work.Application;
 import io.muster.testkit.sim.work.ReplicaFaults.Defect;
 import io.muster.testkit.sim.world.VirtualScheduler;
@@ -45,6 +46,7 @@ final class MadeUpWork extends BrokerWork {
     private final ReportedLoads loads;
     private final GuardedActions actions;
     private final CountingJobs jobs;
+    private final KeyedSteps keyed;
     private final SimCheckpoints checkpoints;
 
     MadeUpWork(
@@ -66,9 +68,15 @@ final class MadeUpWork extends BrokerWork {
         this.checkpoints = work.checkpoints();
         this.actions = new GuardedActions(host, work.faults(), slow, journal(), checkpoints, bugs);
         this.jobs = new CountingJobs(host, work, actions, scheduler);
+        this.keyed = new KeyedSteps(host, work, actions, scheduler, random);
         if (checkpoints.isEnabled()) {
             saveSoon();
         }
+    }
+
+    @Override
+    public WorkerThreads threads() {
+        return keyed.threads();
     }
 
     /** Saves the checkpoints of some partitions, at times faster than they commit. */
@@ -171,10 +179,12 @@ final class MadeUpWork extends BrokerWork {
             }
             if (callback.kind() == CallbackKind.RELEASE) {
                 jobs.release(Objects.requireNonNull(callback.ownership()));
+                keyed.release(callback.ownership());
             }
             if (led != null && failure == null) {
                 copies.lead(led);
                 jobs.lead(led);
+                keyed.lead(led);
             } else if (callback.kind() == CallbackKind.BEFORE_RELEASE && failure == null) {
                 write(Objects.requireNonNull(callback.ownership()));
                 copies.writeAll();

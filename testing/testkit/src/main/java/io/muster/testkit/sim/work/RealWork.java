@@ -6,6 +6,8 @@ import io.muster.agent.Workload;
 import io.muster.agent.core.base.LocalData;
 import io.muster.agent.core.port.Callback;
 import io.muster.agent.core.port.CallbackKind;
+import io.muster.agent.core.port.ElectionEntry;
+import io.muster.agent.core.port.WorkerThreads;
 import io.muster.agent.work.Application;
 import java.util.Objects;
 import java.util.SplittableRandom;
@@ -18,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class RealWork extends BrokerWork {
     private final Workload workload;
     private final LocalData data;
+    private final WorkerThreads threads;
 
     RealWork(
             WorkHost host,
@@ -25,15 +28,27 @@ final class RealWork extends BrokerWork {
             LocalCopies copies,
             SplittableRandom random,
             Workload workload,
-            LocalData data) {
+            LocalData data,
+            WorkerThreads threads) {
         super(host, faults, copies, random);
         this.data = data;
         this.workload = workload;
+        this.threads = threads;
+    }
+
+    @Override
+    public WorkerThreads threads() {
+        return threads;
+    }
+
+    private Workload workloadOf(Partition partition) {
+        ElectionEntry entry = host.entryOf(partition);
+        return entry == null ? workload : entry.workload();
     }
 
     @Override
     public boolean isImplemented(CallbackKind kind, Partition partition) {
-        return Application.isImplemented(workload, kind, partition);
+        return Application.isImplemented(workloadOf(partition), kind, partition);
     }
 
     /** Makes the call after a short delay, with some time before and after its effects. */
@@ -76,7 +91,7 @@ final class RealWork extends BrokerWork {
     private void call(Callback callback, Consumer<@Nullable Throwable> ended) {
         CompletionStage<?> stage;
         try {
-            stage = Application.dispatch(workload, callback);
+            stage = Application.dispatch(workloadOf(callback.partition()), callback);
         } catch (AssertionError broken) {
             throw broken; // a failed check of the rehearsal, not a failure of the workload
         } catch (Throwable failure) { // whatever the application throws, as in a real agent

@@ -65,5 +65,7 @@ public enum SimFeature {
     /** A broker was granted an election that it had entered. */
     ELECTIONS,
     /** A broker whose config names only the first voter has learned of another. */
-    OUTDATED_LISTS
+    OUTDATED_LISTS,
+    /** The worker of a key has taken a step; see {@link KeyedSteps}. */
+    KEYED_WORK
 }

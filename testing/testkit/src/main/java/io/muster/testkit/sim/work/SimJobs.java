@@ -39,7 +39,7 @@ public final class SimJobs {
             failed.add(ownership.partition().toString());
         }
         JobPort.of(ownership)
-                .report(new JobUpdate(this, after.state(), true, after.state().getFailures(), null, () -> {}));
+                .report(new JobUpdate(this, after.state(), true, after.state().getFailures(), true, null, () -> {}));
     }
 
     /** The job of the valid ownership with this epoch; null if there is none, or it has changed since. */

@@ -1,8 +1,10 @@
 package io.muster.testkit.sim.work;
 
+import io.muster.InternalBuilder;
 import io.muster.agent.Partition;
 import io.muster.agent.Workload;
 import io.muster.agent.core.base.LocalData;
+import io.muster.agent.core.port.ElectionEntry;
 import io.muster.controller.placement.rules.Handlers;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.testkit.invariant.Invariants;
@@ -29,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param checkpoints the checkpoints of the generated application
  * @param invariants has the newest committed image
  * @param bugs bugs that a test adds
+ * @param features those of the run
  */
 public record SimWork(
         @Nullable SimApplication application,
@@ -39,7 +42,8 @@ public record SimWork(
         SimData data,
         SimCheckpoints checkpoints,
         Invariants invariants,
-        WorkBugs bugs) {
+        WorkBugs bugs,
+        SimFeatures features) {
     /**
      * A broker's process has started.
      *
@@ -77,15 +81,28 @@ public record SimWork(
                     random);
         }
         AtomicReference<LocalData> found = new AtomicReference<>(LocalData.UNKNOWN);
+        SeenRoutes routes = new SeenRoutes(invariants::image, clock::nowNs);
         SimHost simulated = new SimHost(
                 process,
                 world,
                 new VirtualScheduler(process, clock, onBroken),
-                new SeenRoutes(invariants::image, clock::nowNs),
+                routes,
                 clock::nowNs,
-                found::set);
+                found::set,
+                (name, callbacks) -> {
+                    ElectionEntry entry = host.enter(name, callbacks);
+                    return InternalBuilder.candidacy(
+                            entry, host.brokerId(), () -> routes.get().leaderOf(name, 0), () -> host.leave(entry));
+                });
         Workload workload = application.start(simulated);
-        return new RealWork(host, faults, copies, random, workload, Objects.requireNonNull(found.get()));
+        return new RealWork(
+                host,
+                faults,
+                copies,
+                random,
+                workload,
+                Objects.requireNonNull(found.get()),
+                new SimWorkerThreads(new VirtualScheduler(process, clock, onBroken), process));
     }
 
     private static boolean handles(WorkHost host, Partition partition) {

@@ -21,6 +21,11 @@ public interface WorkBugs {
         return false;
     }
 
+    /** A key that the application removes keeps its worker. */
+    default boolean keepsRemovedKey() {
+        return false;
+    }
+
     /** The ownership that a periodic job gets. */
     default Ownership givenToJob(Ownership ownership) {
         return ownership;

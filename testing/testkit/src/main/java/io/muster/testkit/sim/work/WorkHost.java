@@ -2,8 +2,10 @@ package io.muster.testkit.sim.work;
 
 import io.muster.agent.Ownership;
 import io.muster.agent.Partition;
+import io.muster.agent.Workload;
 import io.muster.agent.core.base.UnfinishedLead;
 import io.muster.agent.core.port.Callback;
+import io.muster.agent.core.port.ElectionEntry;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.testkit.sim.world.SimProcess;
 import java.util.List;
@@ -25,6 +27,15 @@ public interface WorkHost {
 
     /** True if the application has left the election of this partition. */
     boolean hasWithdrawn(Partition partition);
+
+    /** As {@code Muster.enter}, for a real application; also while that starts. */
+    ElectionEntry enter(String name, Workload workload);
+
+    void leave(ElectionEntry entry);
+
+    /** The entry that gets the calls for the partition; null if the application's workload does. */
+    @Nullable
+    ElectionEntry entryOf(Partition partition);
 
     /** True if its stop has gone ahead without a lease. */
     boolean exitsWithoutLease();

@@ -6,43 +6,53 @@ import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.springframework.beans.factory.ObjectFactory;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.DependencyDescriptor;
 import org.springframework.beans.factory.support.RootBeanDefinition;
-import org.springframework.context.annotation.Condition;
-import org.springframework.context.annotation.ConditionContext;
 import org.springframework.core.MethodParameter;
 import org.springframework.core.annotation.AnnotatedElementUtils;
-import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
-/**
- * True if a bean cannot be created without a {@link Muster}. An optional dependency, such as an {@code ObjectProvider}, does not count: the
- * application may have a profile that is no member. Creates no bean.
- */
-final class OnRequiredMember implements Condition {
+/** Finds where the application's beans take a {@link Muster}. Creates no bean. Stateless. */
+final class MemberInjections {
     /** By name, because an application may lack them. */
     private static final List<String> STANDARD_ANNOTATIONS = List.of(
             "jakarta.inject.Inject", "jakarta.annotation.Resource", "javax.inject.Inject", "javax.annotation.Resource");
 
-    @Override
-    public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-        ConfigurableListableBeanFactory beans = context.getBeanFactory();
-        return beans != null
-                && ScheduledMethod.typesOf(beans).entrySet().stream()
-                        .anyMatch(bean -> requiresMember(beans, bean.getKey(), bean.getValue()));
+    private MemberInjections() {}
+
+    /** True if a bean cannot be created without the member. */
+    static boolean isRequired(ConfigurableListableBeanFactory beans) {
+        return any(beans, each -> each.getDependencyType() == Muster.class && each.isRequired());
     }
 
-    private static boolean requiresMember(ConfigurableListableBeanFactory beans, String bean, Class<?> type) {
+    /** True if a bean takes an {@code ObjectProvider} of the member. It may never use that, as in a profile that is no member. */
+    static boolean isProvided(ConfigurableListableBeanFactory beans) {
+        return any(
+                beans, each -> each.getResolvableType().as(ObjectFactory.class).resolveGeneric() == Muster.class);
+    }
+
+    private static boolean any(ConfigurableListableBeanFactory beans, Predicate<DependencyDescriptor> isMeant) {
+        return ScheduledMethod.typesOf(beans).entrySet().stream()
+                .filter(bean -> bean.getValue() != MemberLifecycle.class && bean.getValue() != LeaderRoles.class)
+                .flatMap(bean -> dependencies(beans, bean.getKey(), bean.getValue()).stream())
+                .anyMatch(isMeant);
+    }
+
+    private static List<DependencyDescriptor> dependencies(
+            ConfigurableListableBeanFactory beans, String bean, Class<?> type) {
         try {
             return beans.getMergedBeanDefinition(bean) instanceof RootBeanDefinition definition
-                    && !definition.isLazyInit()
-                    && dependencies(definition, ClassUtils.getUserClass(type)).stream()
-                            .anyMatch(each -> each.getDependencyType() == Muster.class && each.isRequired());
+                            && !definition.isLazyInit()
+                    ? dependencies(definition, ClassUtils.getUserClass(type))
+                    : List.of();
         } catch (IllegalStateException | LinkageError e) {
-            return false; // it refers to a missing class
+            return List.of(); // it refers to a missing class
         }
     }
 
@@ -62,12 +72,17 @@ final class OnRequiredMember implements Condition {
         ReflectionUtils.doWithFields(
                 type,
                 field -> found.add(new DependencyDescriptor(field, true)),
-                field -> field.getType() == Muster.class && isInjected(field));
+                field -> mayBeMember(field.getType()) && isInjected(field));
         ReflectionUtils.doWithMethods(
                 type,
                 method -> addParameters(method, found),
-                method -> List.of(method.getParameterTypes()).contains(Muster.class) && isInjected(method));
+                method -> Stream.of(method.getParameterTypes()).anyMatch(MemberInjections::mayBeMember)
+                        && isInjected(method));
         return found;
+    }
+
+    private static boolean mayBeMember(Class<?> type) {
+        return type == Muster.class || ObjectFactory.class.isAssignableFrom(type);
     }
 
     private static void addParameters(Executable executable, List<DependencyDescriptor> found) {

@@ -1,0 +1,126 @@
+package io.muster.testkit.sim.run;
+
+import static io.muster.metadata.image.PartitionState.NONE;
+
+import io.muster.controller.placement.rules.BrokerUse;
+import io.muster.controller.placement.rules.RecentFailures;
+import io.muster.controller.placement.rules.Rollout;
+import io.muster.log.v1.CauseKind;
+import io.muster.metadata.image.Applied;
+import io.muster.metadata.image.ImageDelta.PartitionChange;
+import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.record.Feature;
+import io.muster.testkit.sim.node.SimCluster;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedSet;
+import java.util.stream.IntStream;
+
+/**
+ * The order of invariant 28: no candidate is chosen while a healthy one has waited longer. It keeps its own queues, from the entries and the lost
+ * ownerships that it sees committed. Not thread-safe.
+ */
+final class QueueOracle {
+    private final SimCluster cluster;
+    private final Map<String, SequencedSet<Integer>> queues = new HashMap<>();
+    private long nextOffset;
+
+    QueueOracle(SimCluster cluster, List<String> names) {
+        this.cluster = cluster;
+        names.forEach(name -> queues.put(name, new LinkedHashSet<>()));
+    }
+
+    void follow(Applied applied) {
+        boolean isRestored = applied.before().nextOffset() != nextOffset;
+        nextOffset = applied.after().nextOffset();
+        if (isRestored || !Feature.ELECTION_QUEUE.isIn(applied.before().formatLevel())) {
+            queues.values().forEach(SequencedSet::clear);
+            return;
+        }
+        if (!applied.delta().brokers().isEmpty()) {
+            queues.forEach((name, queue) -> followEntries(applied, name, queue));
+        }
+        applied.delta().partitions().forEach(change -> follow(applied, change));
+    }
+
+    private static void followEntries(Applied applied, String name, SequencedSet<Integer> queue) {
+        queue.removeIf(id -> entry(applied.after(), id, name) == 0);
+        for (Broker broker : applied.after().brokers()) {
+            long entry = entry(applied.after(), broker.id(), name);
+            if (entry != 0 && entry != entry(applied.before(), broker.id(), name)) {
+                queue.addLast(broker.id());
+            }
+        }
+    }
+
+    private static long entry(MetadataImage image, int id, String name) {
+        return image.broker(id)
+                .map(broker -> broker.entries().getOrDefault(name, 0L))
+                .orElse(0L);
+    }
+
+    private void follow(Applied applied, PartitionChange change) {
+        PartitionState before = change.before();
+        PartitionState after = change.after();
+        SequencedSet<Integer> queue =
+                after == null ? null : queues.get(after.resource().name());
+        if (before == null || after == null || queue == null) {
+            return;
+        }
+        if (before.leader() != after.leader() && queue.contains(before.leader())) {
+            queue.addLast(before.leader());
+        }
+        if (isFreeChoice(applied, after)) {
+            chosen(before, after).filter(queue::contains).forEach(id -> judge(applied, after, id, queue));
+        }
+    }
+
+    /** An operator's order and a rollout come before the queue (elections.md). */
+    private static boolean isFreeChoice(Applied applied, PartitionState state) {
+        return applied.batch().getCause().getKind() != CauseKind.OPERATOR
+                && !applied.before().sets().isPinned(state.slot())
+                && state.resource().replicationFactor() == 1
+                && !Rollout.of(applied.before()).isActive();
+    }
+
+    /** A move has chosen its target when it begins. */
+    private static IntStream chosen(PartitionState before, PartitionState after) {
+        return IntStream.of(after.replicas())
+                .filter(id -> !before.hasReplica(id)
+                        || (id == after.leader() && before.leader() == NONE && !before.isMoving()));
+    }
+
+    private void judge(Applied applied, PartitionState state, int chosen, SequencedSet<Integer> queue) {
+        List<Integer> passed = queue.stream()
+                .takeWhile(id -> id != chosen)
+                .filter(id -> id != state.leader() && isHealthy(applied, state, id))
+                .toList();
+        cluster.invariants()
+                .judge(
+                        28,
+                        passed.isEmpty(),
+                        () -> "a candidate has jumped the queue: broker " + chosen + " before " + passed + " in "
+                                + state + ", by " + cluster.invariants().lastCause());
+    }
+
+    private boolean isHealthy(Applied applied, PartitionState state, int id) {
+        RecentFailures failures = cluster.recentFailures();
+        return isOpen(applied.before(), id)
+                && isOpen(applied.after(), id)
+                && !failures.avoids(id)
+                && failures.stall(state, id) == null
+                && !failures.leadFailures(state).brokers().contains(id);
+    }
+
+    private static boolean isOpen(MetadataImage image, int id) {
+        return image.broker(id)
+                .filter(broker -> broker.isUnfenced()
+                        && BrokerUse.of(image, broker) == BrokerUse.OPEN
+                        && (broker.replicaLimit() == 0 || image.replicasTakingRoom(id) < broker.replicaLimit()))
+                .isPresent();
+    }
+}
