@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Every test runs in exactly one of {@code mvn verify}, {@code .ci/run} and the suites of {@code .ci/full}. */
 class TestTiersTest {
     private static final Set<String> SUITES_WITHOUT_TAGS =
-            Set.of("consumers", "examples", "service", "outages", "debezium", "flink", "artemis");
+            Set.of("consumers", "examples", "service", "outages", "debezium", "flink", "artemis", "camel");
     private static final List<String> FILES = filesBelow(new File("..")).toList();
 
     @Test
@@ -29,7 +29,8 @@ class TestTiersTest {
                 .filter(name -> !SUITES_WITHOUT_TAGS.contains(name))
                 .collect(Collectors.toSet());
         List<Path> sources = FILES.stream()
-                .filter(file -> file.matches("\\.\\./((libraries|packaging|testing)/)?[^/]+/src/test/java/.*\\.java"))
+                .filter(file -> file.matches(
+                        "\\.\\./((integrations|libraries|packaging|testing)/)?[^/]+/src/test/java/.*\\.java"))
                 .map(Path::of)
                 .toList();
 
