@@ -49,7 +49,7 @@ record History(List<History.Line> lines) {
                 .node();
     }
 
-    /** The steps that began while another step of their key ran. */
+    /** The steps that began while another step of their key ran. On virtual threads, Spring runs several polls at once on one node. */
     List<String> overlaps(List<Fault> faults) {
         Map<String, List<Line>> running = new HashMap<>();
         List<String> found = new ArrayList<>();
@@ -59,10 +59,16 @@ record History(List<History.Line> lines) {
                 steps.removeIf(step -> faults.stream()
                         .anyMatch(fault ->
                                 fault.node() == step.node() && step.ns() < fault.ns() && fault.ns() < line.ns()));
-                steps.forEach(step -> found.add(line + " beside " + step));
+                steps.stream()
+                        .filter(step ->
+                                step.node() != line.node() || !line.key().equals("poller"))
+                        .forEach(step -> found.add(line + " beside " + step));
                 steps.add(line);
             } else if (line.kind().equals("end")) {
-                steps.removeIf(step -> step.node() == line.node());
+                steps.stream()
+                        .filter(step -> step.node() == line.node())
+                        .findFirst()
+                        .ifPresent(steps::remove);
             }
         }
         return found;

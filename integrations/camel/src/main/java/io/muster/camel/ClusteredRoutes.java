@@ -34,6 +34,10 @@ final class ClusteredRoutes {
         return found;
     }
 
+    static boolean isMaster(Route route) {
+        return is(MASTER, route.getEndpoint());
+    }
+
     private static boolean is(String className, Object part) {
         return part.getClass().getName().equals(className);
     }

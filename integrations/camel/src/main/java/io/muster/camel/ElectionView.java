@@ -19,6 +19,7 @@ import org.apache.camel.Route;
 import org.apache.camel.cluster.CamelClusterEventListener;
 import org.apache.camel.cluster.CamelClusterMember;
 import org.apache.camel.cluster.CamelClusterService;
+import org.apache.camel.spi.ShutdownStrategy;
 import org.apache.camel.support.cluster.AbstractCamelClusterView;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,7 @@ final class ElectionView extends AbstractCamelClusterView implements Workload {
     private static final Duration SUSPENSION_MAX = Duration.ofDays(1);
 
     private final Supplier<Muster> member;
+    private final MasterExchanges masters = new MasterExchanges();
     private final Set<Route> routes = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean isRepeatingLoss = new AtomicBoolean();
     private final AtomicBoolean hasMemberListener = new AtomicBoolean();
@@ -74,16 +76,31 @@ final class ElectionView extends AbstractCamelClusterView implements Workload {
     @Override
     public void beforeRelease(Ownership ending, Duration timeLeft) throws InterruptedException {
         long deadlineNs = System.nanoTime() + timeLeft.toNanos();
-        wantsConsumers = false;
-        fireChange();
+        if (!masters.drain(timeLeft)) {
+            return;
+        }
+        stopConsumers();
         while (routes.stream().anyMatch(ClusteredRoutes::awaitsStop) && System.nanoTime() - deadlineNs < 0) {
             Thread.sleep(POLL_MS);
         }
     }
 
     @Override
-    public void release(Ownership ended, Duration timeLeft) {
+    public void release(Ownership ended, Duration timeLeft) throws InterruptedException {
+        try {
+            if (wantsConsumers && masters.isDraining()) {
+                ShutdownStrategy patience = getCamelContext().getShutdownStrategy();
+                masters.drain(Duration.of(
+                        patience.getTimeout(), patience.getTimeUnit().toChronoUnit()));
+            }
+        } finally {
+            stopConsumers();
+        }
+    }
+
+    private void stopConsumers() {
         wantsConsumers = false;
+        masters.stopBegins();
         fireChange();
     }
 
@@ -103,6 +120,10 @@ final class ElectionView extends AbstractCamelClusterView implements Workload {
     }
 
     // ---- the routes
+
+    MasterExchanges masters() {
+        return masters;
+    }
 
     Set<Route> routes() {
         return routes;

@@ -64,7 +64,11 @@ final class ExchangeGuard extends RoutePolicySupport {
             viewOf(namespace)
                     .ifPresent(view -> view.admit()
                             .ifPresentOrElse(
-                                    hold -> exchange.getExchangeExtension().addOnCompletion(new EndOfAction(hold)),
+                                    hold -> exchange.getExchangeExtension()
+                                            .addOnCompletion(new EndOfAction(
+                                                    ClusteredRoutes.isMaster(route)
+                                                            ? view.masters().counted(hold)
+                                                            : hold)),
                                     () -> refuse(exchange, namespace)));
         }
     }

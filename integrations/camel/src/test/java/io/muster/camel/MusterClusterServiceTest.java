@@ -124,6 +124,32 @@ class MusterClusterServiceTest {
         }
     }
 
+    @MusterTest(nodes = 2)
+    void aHandOverNeitherInterruptsNorFailsTheExchangesOfAMaster(TestCluster cluster) throws Exception {
+        for (String name : List.of("a", "b")) {
+            Files.writeString(inbox.resolve(name), name);
+        }
+        cluster.joinAll();
+        Function<Integer, LambdaRouteBuilder> routesOf = node -> routes -> routes.from("master:" + NAMESPACE + ":file:"
+                        + inbox + "?initialDelay=0&delay=10&sortBy=file:name&moveFailed=.error")
+                .process(exchange -> {
+                    events.add(node + " reads " + exchange.getIn().getHeader("CamelFileName"));
+                    unblocked.await();
+                });
+        try (CamelContext _ = start(cluster, 2, routesOf.apply(2))) {
+            assertThat(events.take()).isEqualTo("2 reads a");
+            try (CamelContext _ = start(cluster, 1, routesOf.apply(1))) {
+                awaitCandidates(cluster, 2);
+                Answers.await(cluster.admin().drainBroker(2));
+                assertThat(events.poll(3, TimeUnit.SECONDS)).isNull();
+                unblocked.countDown();
+
+                assertThat(events.take()).isEqualTo("1 reads b");
+                assertThat(inbox.resolve(".error")).doesNotExist();
+            }
+        }
+    }
+
     /** The consumer has listed all files before the lease ends, and its error handler would count any failure as handled. */
     @MusterTest(nodes = 2)
     void aRefusedExchangeIsNotConsumed(TestCluster cluster) throws Exception {

@@ -13,8 +13,12 @@ import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.DirectFieldAccessor;
+import org.springframework.beans.factory.BeanInitializationException;
+import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.ApplicationContext;
+import org.springframework.integration.config.ConsumerEndpointFactoryBean;
+import org.springframework.integration.config.SourcePollingChannelAdapterFactoryBean;
 import org.springframework.integration.endpoint.AbstractEndpoint;
 import org.springframework.integration.endpoint.AbstractPollingEndpoint;
 import org.springframework.integration.leader.Context;
@@ -42,16 +46,29 @@ final class LeaderRole implements Context, Workload {
         return roles.stream().map(role -> new LeaderRole(role, context, member)).toList();
     }
 
-    /** An endpoint that started with the context would run on every node. */
+    /** An annotation may give an endpoint its role after its creation. */
     void guardEndpoints() {
-        for (AbstractEndpoint endpoint :
-                context.getBeansOfType(AbstractEndpoint.class, false, true).values()) {
-            if (role.equals(endpoint.getRole())) {
-                endpoint.setAutoStartup(false);
-                if (endpoint instanceof AbstractPollingEndpoint polling) {
-                    guardPolls(polling);
-                }
+        context.getBeansOfType(AbstractEndpoint.class, false, true).values().forEach(this::guardEndpoint);
+    }
+
+    /** An endpoint that started with the context would run on every node. Does nothing for any other bean. */
+    void guardEndpoint(Object bean) {
+        if (productOf(bean) instanceof AbstractEndpoint endpoint && role.equals(endpoint.getRole())) {
+            endpoint.setAutoStartup(false);
+            if (endpoint instanceof AbstractPollingEndpoint polling) {
+                guardPolls(polling);
             }
+        }
+    }
+
+    private static @Nullable Object productOf(Object bean) {
+        if (!(bean instanceof SourcePollingChannelAdapterFactoryBean || bean instanceof ConsumerEndpointFactoryBean)) {
+            return bean;
+        }
+        try {
+            return ((FactoryBean<?>) bean).getObject();
+        } catch (Exception e) {
+            throw new BeanInitializationException("Cannot get the endpoint of " + bean, e);
         }
     }
 
@@ -87,7 +104,6 @@ final class LeaderRole implements Context, Workload {
 
     @Override
     public void lead(Ownership granted) {
-        guardEndpoints(); // flows may have been registered since the start
         ownership = granted;
         events.publishOnGranted(this, this, role);
     }

@@ -171,7 +171,7 @@ public class MusterAutoConfiguration {
 
     @Bean
     @Conditional(OnLeaderRoles.class)
-    LeaderRoles musterLeaderRoles(ApplicationContext context, ObjectProvider<Muster> muster) {
+    static LeaderRoles musterLeaderRoles(ApplicationContext context, ObjectProvider<Muster> muster) {
         return new LeaderRoles(MemberProperties.leaderRoles(context.getEnvironment()), context, muster);
     }
 

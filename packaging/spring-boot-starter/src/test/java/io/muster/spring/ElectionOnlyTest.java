@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.muster.Muster;
 import io.muster.agent.Ownership;
 import io.muster.agent.Workload;
+import io.muster.client.MusterAdmin;
+import io.muster.routes.RouteSource;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
@@ -76,6 +78,9 @@ class ElectionOnlyTest {
             Elector elector = application.getBean(Elector.class);
             assertThat(elector.optional()).isEmpty();
             assertThat(elector.provider().getIfAvailable()).isNull();
+            assertThat(elector.provider().getIfUnique()).isNull();
+            assertThat(elector.provider().stream()).isEmpty();
+            assertThat(application).doesNotHaveBean(RouteSource.class).doesNotHaveBean(MusterAdmin.class);
             assertThat(application
                             .getBean("musterHealthIndicator", HealthIndicator.class)
                             .health()

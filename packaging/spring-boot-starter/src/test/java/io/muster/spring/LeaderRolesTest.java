@@ -31,6 +31,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.integration.config.EnableIntegration;
 import org.springframework.integration.dsl.IntegrationFlow;
 import org.springframework.integration.dsl.Pollers;
+import org.springframework.integration.dsl.context.IntegrationFlowContext;
 import org.springframework.integration.leader.Context;
 import org.springframework.integration.leader.event.OnGrantedEvent;
 
@@ -96,8 +97,14 @@ class LeaderRolesTest {
     void theNextLeaderWaitsForThePollInProgress() throws Exception {
         try (ConfigurableApplicationContext first = start(1)) {
             assertThat(polls.take()).isEqualTo("1 begins");
-            try (ConfigurableApplicationContext _ = start(2)) {
+            try (ConfigurableApplicationContext second = start(2)) {
                 try {
+                    second.getBean(IntegrationFlowContext.class)
+                            .registration(IntegrationFlow.fromSupplier(
+                                            () -> unblocked.getCount() > 0 && polls.add("2 polls a new flow"),
+                                            endpoint -> endpoint.role("poller").poller(Pollers.fixedDelay(10)))
+                                    .nullChannel())
+                            .register();
                     await().atMost(Duration.ofSeconds(30)).until(() -> candidates(first) == 2);
                     grants.getFirst().yield();
                     assertThat(polls.poll(2, TimeUnit.SECONDS)).isNull();
