@@ -60,7 +60,7 @@ public final class Candidacy implements AutoCloseable {
      * Runs {@code job} repeatedly on this thread whenever this member owns the name, and returns when this candidacy or its member is closed. It goes on after an
      * expired lease, a lost name and a refused entry. The job may close the candidacy.
      *
-     * <p>Each run is a guarded action, and is interrupted like that of a {@linkplain Workloads#periodic periodic job}. A run that throws an exception is logged,
+     * <p>Each run is a guarded action, and is interrupted like that of a {@linkplain Workloads#periodic periodic job}. A run that throws is logged,
      * and repeated after a second or more. After three in a row, this member {@linkplain Ownership#giveUp gives the name up}, and stays a candidate.
      *
      * @param pause the time from the end of one run to the start of the next; may be zero

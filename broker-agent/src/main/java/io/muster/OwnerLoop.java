@@ -50,7 +50,7 @@ final class OwnerLoop {
             return Duration.ZERO;
         } catch (InterruptedException e) {
             throw e;
-        } catch (Exception e) {
+        } catch (Throwable e) {
             Throwable failure = ApplicationFailure.of(e);
             LOG.error(
                     "The work of the election {} failed", ownership.partition().resource(), failure);

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /** One namespace. Its members are all live nodes, whether or not they have entered its election. Thread-safe. */
 final class ElectionView extends AbstractCamelClusterView implements Workload {
     private static final long POLL_MS = 10;
+    private static final Duration STOP_OF_CONSUMER = Duration.ofSeconds(1);
 
     /** A suspension ends with its grace period. */
     private static final Duration SUSPENSION_MAX = Duration.ofDays(1);
@@ -138,15 +139,31 @@ final class ElectionView extends AbstractCamelClusterView implements Workload {
         Ownership owned = ownership;
         try {
             if (owned != null && owned.awaitValid(SUSPENSION_MAX)) {
-                return Optional.of(owned.hold());
+                Ownership.Hold hold = owned.hold();
+                return Optional.of(() -> {
+                    hold.close();
+                    if (!owned.isValid() && !owned.isSuspended()) {
+                        holdConsumerBack();
+                    }
+                });
             }
         } catch (NotOwnerException e) {
             return admit();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        repeatLoss();
+        holdConsumerBack();
         return Optional.empty();
+    }
+
+    /** Until it is stopped, a consumer would fail the rest of its batch, and may move those files aside. */
+    private void holdConsumerBack() {
+        repeatLoss();
+        try {
+            Thread.sleep(STOP_OF_CONSUMER);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /** A {@code master:} endpoint starts its consumer after a delay, and misses a loss in between. The event waits for the caller's exchange. */

@@ -24,8 +24,8 @@ final class MasterExchanges {
     Ownership.Hold counted(Ownership.Hold hold) {
         running.incrementAndGet();
         return () -> {
-            hold.close();
             running.decrementAndGet();
+            hold.close();
             try {
                 stopped.get();
             } catch (InterruptedException e) {

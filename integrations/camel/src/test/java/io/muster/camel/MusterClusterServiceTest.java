@@ -15,13 +15,16 @@ import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.apache.camel.CamelContext;
 import org.apache.camel.Consumer;
 import org.apache.camel.Endpoint;
+import org.apache.camel.Exchange;
 import org.apache.camel.Processor;
 import org.apache.camel.Producer;
+import org.apache.camel.Route;
 import org.apache.camel.builder.LambdaRouteBuilder;
 import org.apache.camel.builder.RouteBuilder;
 import org.apache.camel.cluster.CamelClusterMember;
@@ -32,6 +35,7 @@ import org.apache.camel.model.RouteDefinition;
 import org.apache.camel.support.DefaultComponent;
 import org.apache.camel.support.DefaultConsumer;
 import org.apache.camel.support.DefaultEndpoint;
+import org.apache.camel.support.service.ServiceHelper;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -150,16 +154,40 @@ class MusterClusterServiceTest {
         }
     }
 
-    /** The consumer has listed all files before the lease ends, and its error handler would count any failure as handled. */
     @MusterTest(nodes = 2)
     void aRefusedExchangeIsNotConsumed(TestCluster cluster) throws Exception {
+        cluster.joinAll();
+        try (CamelContext camel = start(cluster, 2, routes -> {
+            routes.onException(Exception.class).handled(true).process(_ -> events.add("dead letter"));
+            withPolicy(routes, "timer:tick?delay=3600000").routeId("late").process(_ -> events.add("step"));
+        })) {
+            CamelClusterView view = viewOf(camel);
+            cluster.await(() -> view.getLocalMember().isLeader());
+            Route route = Objects.requireNonNull(camel.getRoute("late"));
+            cluster.await(() -> ServiceHelper.isStarted(route.getConsumer()));
+            cluster.cut(2);
+            cluster.await(() -> !view.getLocalMember().isLeader());
+            Exchange late = route.getEndpoint().createExchange();
+
+            Objects.requireNonNull(route.getProcessor()).process(late);
+
+            assertThat(late.getException()).isInstanceOf(RejectedExecutionException.class);
+            assertThat(late.getException()).hasMessageContaining("does not own");
+            assertThat(events).isEmpty();
+            cluster.heal(2);
+        }
+    }
+
+    /** The consumer has listed all files before the lease ends, and would move each failed one aside. */
+    @MusterTest(nodes = 2)
+    void theRestOfABatchStaysForTheNextOwner(TestCluster cluster) throws Exception {
         for (String name : List.of("a", "b", "c")) {
             Files.writeString(inbox.resolve(name), name);
         }
         cluster.joinAll();
         Function<Integer, LambdaRouteBuilder> routesOf = node -> routes -> {
             routes.onException(Exception.class).handled(true).process(_ -> events.add("dead letter"));
-            withPolicy(routes, "file:" + inbox + "?initialDelay=0&delay=10&sortBy=file:name")
+            withPolicy(routes, "file:" + inbox + "?initialDelay=0&delay=10&sortBy=file:name&moveFailed=.error")
                     .process(exchange -> {
                         events.add(node + " reads " + exchange.getIn().getHeader("CamelFileName"));
                         Uninterruptibles.awaitUninterruptibly(unblocked);

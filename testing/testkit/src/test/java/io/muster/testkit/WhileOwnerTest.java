@@ -71,6 +71,9 @@ class WhileOwnerTest {
 
         Future<?> loop = loop(Duration.ZERO, ownership -> {
             epochs.add(ownership.epoch());
+            if (epochs.size() == 1) {
+                throw new StackOverflowError();
+            }
             throw new IllegalStateException("the disk is full");
         });
 
