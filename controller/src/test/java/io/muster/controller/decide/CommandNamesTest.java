@@ -15,7 +15,7 @@ class CommandNamesTest {
     private static final String LABELS = """
             advance-operations alter-resource announce-endpoints assign-node-id balance begin-generation bootstrap
             change-operation change-ready-sets clear-checkpoints continue-hand-overs correct-replicas
-            create-resource delete-resource elect-by-position elect-leader end-hold enter-election fence-broker
+            create-resource delete-resource delete-unused-names elect-by-position elect-leader end-hold enter-election fence-broker
             finalize-level forget-brokers free-broker-id grant-leaderless grant-overdue grow-resource lease-over
             leave-elections lift-hold migrate-operator-fences move-leader note-voters pause-balance raise-level
             reassign-partition record-inventory record-timing register-broker release-partition

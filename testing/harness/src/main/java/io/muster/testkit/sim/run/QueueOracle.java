@@ -6,6 +6,7 @@ import io.muster.controller.placement.rules.BrokerUse;
 import io.muster.controller.placement.rules.RecentFailures;
 import io.muster.controller.placement.rules.Rollout;
 import io.muster.log.v1.CauseKind;
+import io.muster.log.v1.Record;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.ImageDelta.PartitionChange;
 import io.muster.metadata.image.MetadataImage;
@@ -79,9 +80,10 @@ final class QueueOracle {
         }
     }
 
-    /** An operator's order and a rollout come before the queue (elections.md). */
+    /** An operator's order and a rollout come before the queue (elections.md). A fencing hold passes over the brokers that are silent. */
     private static boolean isFreeChoice(Applied applied, PartitionState state) {
         return applied.batch().getCause().getKind() != CauseKind.OPERATOR
+                && applied.batch().getRecordsList().stream().noneMatch(Record::hasPassedOver)
                 && !applied.before().sets().isPinned(state.slot())
                 && state.resource().replicationFactor() == 1
                 && !Rollout.of(applied.before()).isActive();
@@ -119,6 +121,7 @@ final class QueueOracle {
     private static boolean isOpen(MetadataImage image, int id) {
         return image.broker(id)
                 .filter(broker -> broker.isUnfenced()
+                        && image.leases().withdrawal(broker).isEmpty()
                         && BrokerUse.of(image, broker) == BrokerUse.OPEN
                         && (broker.replicaLimit() == 0 || image.replicasTakingRoom(id) < broker.replicaLimit()))
                 .isPresent();
