@@ -37,6 +37,7 @@ import io.muster.log.v1.BrokerTraitsRecord;
 import io.muster.log.v1.OperationKind;
 import io.muster.metadata.image.InvariantViolation;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.record.LogCodec;
 import io.muster.metadata.record.PeerVersion;
 import io.muster.metadata.storage.StorageIdentity;
 import io.muster.rpc.v1.AlterResourceRequest;
@@ -218,7 +219,7 @@ final class FuzzedCluster {
                 .setCapacity(100)
                 .setMinFormatLevel(1)
                 .setProtocol(PeerVersion.PROTOCOL)
-                .setMaxFormatLevel(9)
+                .setMaxFormatLevel(LogCodec.NEWEST_LEVEL)
                 .build();
     }
 

@@ -63,7 +63,7 @@ public final class Grants {
     }
 
     /** Changes the broker that leads when the hand-over in progress ends. */
-    void retarget(PartitionState s, int target) {
+    public void retarget(PartitionState s, int target) {
         transitions.put(s.edit().target(target).build());
     }
 

@@ -48,6 +48,8 @@ final class EntryChanges {
             transitions.grants().revoke(state, NONE);
         } else if (state.isAdding(broker.id()) && !broker.hasCode(state.resource())) {
             transitions.moves().cancelTarget(state, broker.id());
+        } else if (state.target() == broker.id() && Feature.ELECTION_QUEUE.isIn(image.formatLevel())) {
+            transitions.grants().retarget(state, NONE); // it has lost its place
         } else if (state.leader() == NONE && !state.isHandingOver()) {
             transitions.grants().grantLeaderless(state, true);
         }

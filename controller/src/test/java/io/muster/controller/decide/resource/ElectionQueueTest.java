@@ -65,6 +65,17 @@ class ElectionQueueTest {
     }
 
     @Test
+    void aSuccessorThatEntersAgainDuringTheHandOverGoesLast() {
+        cluster.enter(NAME, 2, 4, 1, 3);
+
+        assertThat(turns(1, owner -> {
+                    cluster.leave(NAME, owner);
+                    yieldName(4);
+                }))
+                .containsExactly(1);
+    }
+
+    @Test
     void theOrderSurvivesAFailoverOfTheController() {
         cluster.enter(NAME, 2, 4, 1, 3);
 

@@ -89,11 +89,13 @@ final class QueueOracle {
                 && !Rollout.of(applied.before()).isActive();
     }
 
-    /** A move has chosen its target when it begins. */
+    /** A move and a hand-over choose their target when they begin. */
     private static IntStream chosen(PartitionState before, PartitionState after) {
-        return IntStream.of(after.replicas())
+        IntStream placed = IntStream.of(after.replicas())
                 .filter(id -> !before.hasReplica(id)
                         || (id == after.leader() && before.leader() == NONE && !before.isMoving()));
+        return IntStream.concat(placed, IntStream.of(after.target()).filter(id -> !after.hasReplica(id)))
+                .filter(id -> id != before.target());
     }
 
     private void judge(Applied applied, PartitionState state, int chosen, SequencedSet<Integer> queue) {
