@@ -6,11 +6,11 @@ import io.muster.controller.placement.count.PartitionGroup;
 import io.muster.controller.placement.count.ReplicaMoves;
 import io.muster.controller.placement.count.ReplicaTable;
 import io.muster.controller.placement.count.TotalEvenness;
-import io.muster.controller.placement.election.Dormancy;
 import io.muster.controller.placement.load.CapacityLeft;
 import io.muster.controller.placement.load.ClusterLoads;
 import io.muster.controller.placement.load.LoadBalancer;
 import io.muster.controller.placement.rules.BrokerIndex;
+import io.muster.controller.placement.rules.Candidacies;
 import io.muster.controller.placement.rules.RedirectOrder;
 import io.muster.controller.placement.rules.Separation;
 import io.muster.metadata.image.MetadataImage;
@@ -93,7 +93,7 @@ public final class ClusterPlan {
                     table.freeze(p);
                 }
             }
-            if (!group.isPool() && Dormancy.isOutsideBalance(image, group.resource())) {
+            if (!group.isPool() && Candidacies.isOutsideBalance(image, group.resource())) {
                 uncounted.add(table);
                 continue;
             }

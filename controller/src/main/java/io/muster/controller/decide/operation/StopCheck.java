@@ -185,7 +185,7 @@ public final class StopCheck {
 
     private boolean mayBecomeDormant(PartitionState state) {
         return Dormancy.isOptional(image, state)
-                && Dormancy.runners(image, state.resource()).allMatch(broker -> stopping.contains(broker.id()));
+                && Candidacies.runners(image, state.resource()).allMatch(broker -> stopping.contains(broker.id()));
     }
 
     private String whyNoOtherLeader(PartitionState state) {

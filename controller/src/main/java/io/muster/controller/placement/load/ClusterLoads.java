@@ -2,8 +2,8 @@ package io.muster.controller.placement.load;
 
 import io.muster.controller.placement.count.ReplicaMoves;
 import io.muster.controller.placement.count.ReplicaTable;
-import io.muster.controller.placement.election.Dormancy;
 import io.muster.controller.placement.rules.BrokerIndex;
+import io.muster.controller.placement.rules.Candidacies;
 import io.muster.controller.placement.rules.Colocation;
 import io.muster.controller.placement.rules.FinalReplicas;
 import io.muster.metadata.image.MetadataImage;
@@ -39,7 +39,7 @@ public final class ClusterLoads implements ReplicaMoves.Loads {
         long allLed = 0;
         long allHeld = 0;
         for (Resource resource : image.resources()) {
-            if (Dormancy.isOutsideBalance(image, resource)) {
+            if (Candidacies.isOutsideBalance(image, resource)) {
                 continue;
             }
             Resource anchors = Colocation.isFollower(image, resource)

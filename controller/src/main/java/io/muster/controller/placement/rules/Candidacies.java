@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Reads the elections of an image. An election is a singleton, and a broker's entry makes it eligible as the resource's code would. A
@@ -34,6 +35,19 @@ public final class Candidacies {
     public static boolean isElection(MetadataImage image, Resource resource) {
         return resource.policy().properties().containsKey(Resource.ELECTION_PROPERTY)
                 || !of(image, resource).isEmpty();
+    }
+
+    /** True if balancing neither moves the resource nor counts it: it has candidates, or no broker can run it. */
+    public static boolean isOutsideBalance(MetadataImage image, Resource resource) {
+        return resource.isOptional()
+                && (!of(image, resource).isEmpty()
+                        || runners(image, resource).findAny().isEmpty());
+    }
+
+    /** The running brokers that have the resource's code. A missing tag, a cordon or a replica limit does not count: an operator can end it. */
+    public static Stream<Broker> runners(MetadataImage image, Resource resource) {
+        return image.brokerStream()
+                .filter(broker -> broker.isUnfenced() && Handlers.handles(image, broker.id(), resource));
     }
 
     /** The record of the broker's entry as it is, or of its end. */
