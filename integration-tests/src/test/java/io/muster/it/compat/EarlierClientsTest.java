@@ -39,6 +39,7 @@ class EarlierClientsTest {
             try (AutoCloseable running = clients.connect(nodes)) {
                 clients.assertCurrent(nodes, running);
 
+                nodes.ask("brokers remove 6 --reason retired"); // it was never upgraded
                 nodes.ask("features finalize");
                 nodes.ask(CREATE_REPLICATED);
                 nodes.ask("resources alter orders --proof-of-death always");
