@@ -12,6 +12,7 @@ import io.muster.metadata.image.ImageDelta.PartitionChange;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.image.resource.Affinity;
 import io.muster.metadata.record.Feature;
 import io.muster.testkit.sim.node.SimCluster;
 import java.util.HashMap;
@@ -86,6 +87,10 @@ final class QueueOracle {
                 && applied.batch().getRecordsList().stream().noneMatch(Record::hasPassedOver)
                 && !applied.before().sets().isPinned(state.slot())
                 && state.resource().replicationFactor() == 1
+                && applied.before()
+                        .resource(state.resource().id())
+                        .filter(resource -> resource.affinity().equals(Affinity.FREE))
+                        .isPresent()
                 && !Rollout.of(applied.before()).isActive();
     }
 
