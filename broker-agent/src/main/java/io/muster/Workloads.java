@@ -165,8 +165,8 @@ public final class Workloads {
      * Like {@link #perKey(Duration, KeyJob)}, for a long-lived worker, such as the consumer of a queue. <b>The call is not guarded: the worker
      * must run each of its steps in {@link Ownership#guard}.</b> It is started again a second after it has returned or was refused.
      *
-     * <p>A hand-over or the removal of its key interrupts it as soon as it is between two steps, or else at the release timeout. The next owner waits
-     * for its end, as for {@link Workload#release}.
+     * <p>A hand-over or the removal of its key interrupts it as soon as it is between two steps. Within a step, a hand-over interrupts it at the release
+     * timeout, and a removal after a second. The next owner waits for its end, as for {@link Workload#release}.
      *
      * @since 0.7.0
      */

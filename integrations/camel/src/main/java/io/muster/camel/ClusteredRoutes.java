@@ -27,7 +27,7 @@ final class ClusteredRoutes {
     /** The endpoint and the policies that let the route run only on a leader. */
     static List<Object> controls(Route route) {
         List<Object> found = new ArrayList<>();
-        if (is(MASTER, route.getEndpoint())) {
+        if (isMaster(route)) {
             found.add(route.getEndpoint());
         }
         route.getRoutePolicyList().stream().filter(policy -> is(POLICY, policy)).forEach(found::add);

@@ -118,6 +118,27 @@ class LeaderRolesTest {
         }
     }
 
+    @Test
+    void aFlowThatIsRegisteredOnTheLeaderPollsAtOnce() throws Exception {
+        unblocked.countDown();
+        try (ConfigurableApplicationContext leader = start(1)) {
+            assertThat(polls.take()).isEqualTo("1 begins");
+            CountDownLatch polled = new CountDownLatch(1);
+
+            leader.getBean(IntegrationFlowContext.class)
+                    .registration(IntegrationFlow.fromSupplier(
+                                    () -> {
+                                        polled.countDown();
+                                        return true;
+                                    },
+                                    endpoint -> endpoint.role("poller").poller(Pollers.fixedDelay(10)))
+                            .nullChannel())
+                    .register();
+
+            assertThat(polled.await(30, TimeUnit.SECONDS)).isTrue();
+        }
+    }
+
     private static int candidates(ConfigurableApplicationContext application) {
         return Answers.await(application.getBean(Muster.class).admin().describeResource("poller"))
                 .getResource()

@@ -21,26 +21,28 @@ public final class Candidacies {
 
     /** The ids of the running brokers that have entered, the longest-waiting first. The entries of a fenced process apply again if it returns. */
     public static List<Integer> of(MetadataImage image, Resource resource) {
-        return !CodeTags.isSingleton(resource)
-                ? List.of()
-                : image.brokerStream()
-                        .filter(broker -> broker.isLive() && broker.isCandidate(resource))
-                        .sorted(Comparator.comparingLong(
-                                broker -> broker.entryOffsets().getOrDefault(resource.name(), 0L)))
-                        .map(Broker::id)
-                        .toList();
+        return candidates(image, resource)
+                .sorted(Comparator.comparingLong(broker -> broker.entryOffsets().getOrDefault(resource.name(), 0L)))
+                .map(Broker::id)
+                .toList();
+    }
+
+    private static Stream<Broker> candidates(MetadataImage image, Resource resource) {
+        return CodeTags.isSingleton(resource)
+                ? image.brokerStream().filter(broker -> broker.isLive() && broker.isCandidate(resource))
+                : Stream.empty();
     }
 
     /** True if an entry has created the resource, or it has a candidate. */
     public static boolean isElection(MetadataImage image, Resource resource) {
         return resource.policy().properties().containsKey(Resource.ELECTION_PROPERTY)
-                || !of(image, resource).isEmpty();
+                || candidates(image, resource).findAny().isPresent();
     }
 
     /** True if balancing neither moves the resource nor counts it: it has candidates, or no broker can run it. */
     public static boolean isOutsideBalance(MetadataImage image, Resource resource) {
         return resource.isOptional()
-                && (!of(image, resource).isEmpty()
+                && (candidates(image, resource).findAny().isPresent()
                         || runners(image, resource).findAny().isEmpty());
     }
 
