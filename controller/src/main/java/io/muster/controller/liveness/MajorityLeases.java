@@ -46,8 +46,12 @@ final class MajorityLeases {
         this.image = image;
     }
 
-    /** Takes the reports of a majority. Returns true if the failure scan must look at the broker. */
-    boolean update(BrokerTrack track, VoterReports reports, LivenessSettings settings) {
+    /**
+     * Takes the reports of a majority. Returns true if the failure scan must look at the broker.
+     *
+     * @param termStartNs the part of a gap before it is due to the change of controller, and no sign of an overload
+     */
+    boolean update(BrokerTrack track, VoterReports reports, LivenessSettings settings, long termStartNs) {
         State state = track.majority;
         boolean isFirst = state.heardNs.isEmpty();
         if (!isFirst && state.votersVersion != reports.votersVersion()) {
@@ -56,7 +60,8 @@ final class MajorityLeases {
         state.votersVersion = reports.votersVersion();
         long heardNs = reports.heardNs(track.id, track.epoch, track.knownSinceNs);
         boolean followsGap = !isFirst && heardNs - heardNs(track) > settings.lateRenewalNs();
-        if (followsGap && track.isLive() && reports.isHeardByAny(track.id, track.epoch, settings.lateRenewalNs())) {
+        boolean isLate = followsGap && heardNs - termStartNs > settings.lateRenewalNs();
+        if (isLate && track.isLive() && reports.isHeardByAny(track.id, track.epoch, settings.lateRenewalNs())) {
             track.late(heardNs);
         }
         if (isFirst

@@ -143,7 +143,7 @@ final class ReportPoller {
         isUrgent = false;
         for (BrokerTrack track : tracks.byId.values()) {
             synchronized (track) {
-                needsScan |= tracks.majority.update(track, current, settings);
+                needsScan |= tracks.majority.update(track, current, settings, startNs);
                 isUrgent |= awaitsReports(tracks, track, settings);
             }
         }

@@ -289,6 +289,25 @@ class MajorityLeasesTest {
     }
 
     @Test
+    void gapsThatBeganBeforeTheElectionAreNoOverload() {
+        brokers.remove(11);
+        voters.remove(1);
+        quorum.crash(1);
+        List<BrokenLink> interrupted = List.of(new BrokenLink(3, 12), new BrokenLink(3, 13));
+        cut.addAll(interrupted);
+        withoutAnswers.addAll(List.of(12, 13));
+        renewedMs.keySet().removeAll(withoutAnswers);
+        pass(1300);
+
+        lead(2, 12, 13, 14, 15);
+        pass(100);
+        cut.clear();
+        pass(1700);
+
+        assertThat(isFenced(11)).isTrue();
+    }
+
+    @Test
     void theTimersRestartAfterALongTimeWithoutAController() {
         brokers.remove(11);
         voters.remove(1);
