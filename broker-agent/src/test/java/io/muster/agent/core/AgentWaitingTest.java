@@ -118,6 +118,20 @@ class AgentWaitingTest {
     }
 
     @Test
+    void aStopWithANewLeaseAwaitsAnActionFromBeforeTheGap() {
+        Ownership ownership = rig.leading(1, ME, 2).owned();
+        ownership.hold();
+        lapse();
+        rig.core.leave(rig.nowNs);
+        assertThat(rig.core.awaitedByStop(rig.nowNs)).isEmpty();
+
+        rig.pass(600);
+        rig.grant(rig.promise().setAppliedOffset(rig.log.image().nextOffset() + 1)); // the feed is behind
+
+        assertThat(rig.core.awaitedByStop(rig.nowNs)).containsExactly(ownership.partition());
+    }
+
+    @Test
     void aStopAwaitsALeadUntilItsTimeout() {
         Ownership ownership = beginLead();
 
