@@ -69,6 +69,25 @@ class AgentQuorumEndTest {
     }
 
     @Test
+    void aTokenFencedOwnerKeepsItsLastSaveThroughALongOutage() {
+        rig.log.ownership = OwnershipMode.TOKEN_FENCED;
+        rig.implemented.add(CallbackKind.BEFORE_RELEASE);
+        Ownership ownership = rig.leading(1, ME).owned();
+        voterExits();
+        var saved = ownership.saveCheckpoint(new byte[] {7});
+        rig.finishCalls();
+
+        rig.pass(20_000);
+        rig.renewAfterReconnect();
+        rig.passWithLease(100);
+        storeSaves();
+
+        assertThat(saved).isCompleted();
+        assertThat(rig.finishCalls()).containsExactly(CallbackKind.LEAD);
+        assertThat(rig.owned().checkpoint()).hasValue(new byte[] {7});
+    }
+
+    @Test
     void releaseWaitsBrieflyForAnAction() {
         rig.leading(1, ME).owned().hold();
 
