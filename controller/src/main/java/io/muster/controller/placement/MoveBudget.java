@@ -260,8 +260,12 @@ public final class MoveBudget {
             return false;
         }
         Arrays.stream(destinations).forEach(id -> repairs[brokers.indexOf(id)] += priority == REPAIR ? 1 : 0);
+        // A move off a broker that takes no work counts as a drain once it has begun.
+        boolean drains = Arrays.stream(sources)
+                .map(brokers::indexOf)
+                .anyMatch(b -> b >= 0 && MovePriority.takesNoWork(brokers, b));
         use(
-                priority,
+                drains ? Math.min(priority, MovePriority.DRAIN.ordinal()) : priority,
                 IntStream.concat(IntStream.of(sources), IntStream.of(destinations))
                         .map(brokers::indexOf)
                         .toArray());

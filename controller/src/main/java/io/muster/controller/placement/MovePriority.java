@@ -24,16 +24,18 @@ public enum MovePriority {
             if (b >= 0 && !state.isAdding(id)) {
                 boolean staysReady = state.keeps(id) && state.isReady(id) && brokers.isLive(b);
                 usable += staysReady || !brokers.isLost(state, id) ? 1 : 0;
-                boolean takesNoWork =
-                        brokers.use(b) != BrokerUse.OPEN || brokers.broker(b).state() == BrokerState.STOPPING;
                 drains |= brokers.use(b) == BrokerUse.LEAVING
                         || brokers.successor(id) != PartitionState.NONE
-                        || (state.isRemoving(id) && takesNoWork);
+                        || (state.isRemoving(id) && takesNoWork(brokers, b));
             }
         }
         if (usable < state.resource().replicationFactor()) {
             return REPAIR;
         }
         return drains ? DRAIN : BALANCE;
+    }
+
+    static boolean takesNoWork(BrokerIndex brokers, int index) {
+        return brokers.use(index) != BrokerUse.OPEN || brokers.broker(index).state() == BrokerState.STOPPING;
     }
 }

@@ -19,6 +19,7 @@ import io.muster.controller.decide.resource.AlterResource;
 import io.muster.controller.decide.resource.CreateResource;
 import io.muster.controller.explain.PartitionExplanation;
 import io.muster.controller.forecast.Forecast;
+import io.muster.controller.placement.MoveBudget;
 import io.muster.controller.placement.MovePriority;
 import io.muster.controller.placement.rules.BrokerIndex;
 import io.muster.controller.placement.rules.FinalReplicas;
@@ -330,6 +331,25 @@ class AllocationTest {
         decider.advance(Decider.DELAY_MS);
 
         assertThat(movement(state)).contains("moves.per.broker.max");
+    }
+
+    @Test
+    void aMoveOffACordonedBrokerCountsAgainstTheLimitOfDrains() {
+        join("a", "a", "a");
+        create("orders", 6, 1, "");
+        decider.limits(100, 1);
+        cordon(1, true);
+        List<PartitionState> held = decider.image().partitionsOn(1).toList();
+        MoveBudget budget = new MoveBudget(
+                decider.image(),
+                decider.context().brokers(decider.image()),
+                decider.context().limits());
+        budget.planFor(MovePriority.BALANCE);
+        assertThat(budget.take(held.get(0), new int[] {1}, new int[] {2})).isTrue();
+
+        budget.planFor(MovePriority.DRAIN);
+
+        assertThat(budget.take(held.get(1), new int[] {1}, new int[] {3})).isFalse();
     }
 
     @Test
