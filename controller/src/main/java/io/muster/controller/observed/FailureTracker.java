@@ -174,7 +174,7 @@ public final class FailureTracker {
         Map<ReplicaId, RecentFailures.Stall> stalls = replicas.sample(observation, brokers, delay, nowNs);
         avoided.updateTrials(id -> replicas.hasUnprovenCopy(id) || hasUnprovenLeader(observation, id), nowNs);
         slowHandOvers = observation.waitingHandOvers(SLOW_CALLBACKS_MS);
-        publish(observation.image(), stalls, retries.choose(observation, brokers), isPruned, nowNs);
+        publish(observation.image(), stalls, retries.choose(observation, brokers, stalls), isPruned, nowNs);
     }
 
     /** True if the broker neither serves a partition that it was granted, nor has reported that it cannot. */
