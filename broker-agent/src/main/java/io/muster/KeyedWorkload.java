@@ -112,7 +112,8 @@ public final class KeyedWorkload implements Workload {
                     "This workload for each key already serves " + last.resource() + ". With " + partition.resource()
                             + " too, each key would have two workers; create a workload for each resource.");
         }
-        if (last != null && last.resourceId() != partition.resourceId()) {
+        int count = ownership.resource().partitions();
+        if (count > 0 && count < partitions) { // it was created again, or a restore has undone its growth
             partitions = 0;
         }
         last = partition;

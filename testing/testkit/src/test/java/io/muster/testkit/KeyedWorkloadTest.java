@@ -211,6 +211,23 @@ class KeyedWorkloadTest {
     }
 
     @Test
+    void afterARestoreHasUndoneAGrowthTheKeysFollowTheirPartitions() throws Exception {
+        Set<String> seen = ConcurrentHashMap.newKeySet();
+        ownership.withPartitions(5);
+        KeyedWorkload workload = lead(Workloads.perKey(ONCE, (key, _) -> seen.add(key)), KEYS.toArray(String[]::new));
+        await().until(() -> seen.size() == keysOf(0, 5).size() && ownership.running() == 0);
+        ownership.handOver();
+        workload.release(ownership, Duration.ZERO);
+        seen.clear();
+
+        FakeOwnership restored = FakeOwnership.of("billing", 2, 8).withPartitions(3);
+        workload.lead(restored);
+
+        await().untilAsserted(() -> assertThat(seen).containsExactlyInAnyOrderElementsOf(keysOf(2, 3)));
+        workload.release(restored, Duration.ZERO);
+    }
+
+    @Test
     void badInputIsRefusedAndChangesNothing() throws Exception {
         KeyedWorkload workload = lead(Workloads.perKey(OFTEN, (key, _) -> events.add(key)), "key");
 
