@@ -33,7 +33,7 @@ final class KeyTypes {
                 number.name(),
                 number.range() + ", or " + NodeId.AUTO_TEXT,
                 "",
-                text -> text.equals(NodeId.AUTO_TEXT)
+                text -> text.equalsIgnoreCase(NodeId.AUTO_TEXT)
                         ? NodeId.AUTO
                         : number.reader().apply(text));
     }
@@ -85,10 +85,10 @@ final class KeyTypes {
 
     static KeyType<Boolean> bool() {
         return new KeyType<>("boolean", "true or false", "", Form.BOOLEAN, text -> {
-            if (!text.equals("true") && !text.equals("false")) {
+            if (!text.equalsIgnoreCase("true") && !text.equalsIgnoreCase("false")) {
                 throw new IllegalArgumentException("'" + text + "' is neither true nor false");
             }
-            return text.equals("true");
+            return Boolean.parseBoolean(text);
         });
     }
 
@@ -123,7 +123,7 @@ final class KeyTypes {
                 "",
                 Form.WORD,
                 text -> Arrays.stream(values)
-                        .filter(value -> wordOf.apply(value).equals(text))
+                        .filter(value -> wordOf.apply(value).equalsIgnoreCase(text))
                         .findFirst()
                         .orElseThrow(() -> new IllegalArgumentException("'" + text + "' is not one of " + words)));
     }

@@ -40,6 +40,14 @@ class SettingsTest {
     }
 
     @Test
+    void aBooleanMayBeInAnyCase() {
+        assertThat(QuorumKeys.AUTO_JOIN.read("FALSE")).isFalse();
+        assertThat(QuorumKeys.AUTO_JOIN.read("True")).isTrue();
+        assertThatThrownBy(() -> QuorumKeys.AUTO_JOIN.read("yes"))
+                .hasMessageContaining("'yes' is neither true nor false");
+    }
+
+    @Test
     void boundsHoldForProgramsToo() {
         assertThatThrownBy(() -> Settings.DEFAULTS.with(BrokerKeys.HEARTBEAT_INTERVAL_MS, 0L))
                 .isInstanceOf(IllegalArgumentException.class)
