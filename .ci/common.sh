@@ -26,7 +26,7 @@ duration() { # duration SECONDS
 
 install_tools() ( # install_tools COMMAND...: installs the Debian packages of the missing ones
   declare -A packages=([gcc]='gcc libc6-dev' [promtool]=prometheus [ip]=iproute2 [nft]=nftables [chromedriver]=chromium-driver
-    [systemd-nspawn]=systemd-container [man]=man-db [gpg]=gnupg [ps]=procps [pg_lsclusters]=postgresql)
+    [systemd-nspawn]=systemd-container [man]=man-db [gpg]=gnupg [nginx]=nginx-light [ps]=procps [pg_lsclusters]=postgresql)
   missing=
   for tool; do
     if ! command -v "$tool" >/dev/null || [[ $tool == gcc && ! -e /usr/include/dlfcn.h ]]; then

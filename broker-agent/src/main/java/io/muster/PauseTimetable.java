@@ -35,6 +35,11 @@ record PauseTimetable(Duration pause) implements Timetable {
         return true;
     }
 
+    @Override
+    public boolean repeatsFailedRun() {
+        return true;
+    }
+
     /** Waits for the rest of the pause. A time in the future becomes the present, or every new owner would wait a whole pause again. */
     @Override
     public JobRecord resume(Partition partition, JobRecord stored, Instant now) {

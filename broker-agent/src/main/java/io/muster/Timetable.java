@@ -22,6 +22,11 @@ interface Timetable {
     /** True if {@link #resume} also plans the next run. */
     boolean plansAtOnce();
 
+    /** True if a new owner starts with a run after one has failed. */
+    default boolean repeatsFailedRun() {
+        return false;
+    }
+
     /** The record with which an ownership begins. Calls no code of the application. */
     JobRecord resume(Partition partition, JobRecord stored, Instant now);
 

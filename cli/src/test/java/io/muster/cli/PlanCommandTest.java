@@ -202,6 +202,10 @@ class PlanCommandTest extends ControllerCommandTest {
         assertRefused(muster("plan apply " + dir.resolve("none")), ExitCodes.USAGE, "There is no file ");
         assertRefused(muster("plan apply " + dir), ExitCodes.USAGE, "Cannot read " + dir);
         assertRefused(muster("plan apply " + file("[".repeat(100_000))), ExitCodes.USAGE, "contains no plan");
+        assertRefused(
+                muster("plan apply " + file("{} {}")),
+                ExitCodes.USAGE,
+                "contains no plan (invalid JSON at line 1 column 5)");
     }
 
     @ParameterizedTest

@@ -24,7 +24,7 @@ class SimulateCommandTest {
         assertThat(json.getAsJsonObject("pairs").get("met").getAsInt()).isPositive();
         assertThat(json.getAsJsonObject("pairs").getAsJsonArray("neverMet")).isNotEmpty();
         assertThat(json.getAsJsonArray("failures")).isEmpty();
-        assertThat(json.get("failuresByClass")).hasToString("{\"safety\":0,\"crash\":0,\"outage\":0,\"other\":0}");
+        assertThat(json.getAsJsonObject("exemptions").keySet()).contains("lease_ended", "needs_operator");
     }
 
     @Test

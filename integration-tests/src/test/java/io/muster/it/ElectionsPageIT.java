@@ -43,8 +43,11 @@ class ElectionsPageIT {
         browser.sees("#load", "Even apart from elections");
         browser.open("http://" + http + "/#/resources");
         browser.sees("#resources", "gone dormant 1", "pair healthy");
+        assertThat(browser.evaluate("document.querySelectorAll('#resources .warn').length"))
+                .isEqualTo("0");
         browser.open("http://" + http + "/#/resources/pair");
-        browser.sees("#resource", "Candidates 1, 2");
+        browser.sees("#resource", "Candidates 1 (owner), 2");
+        browser.sees("#properties", "muster.election true");
         browser.open("http://" + http + "/#/resources/gone");
         browser.sees("#partition-list", "gone/0 dormant");
         browser.press("gone/0");

@@ -45,6 +45,8 @@ class ProseTest {
             new Exemption("ErrorStatus", 1, "released nodes mark a denied certificate only in the message"),
             new Exemption("RestartPlan", 1, "it removes the final period of a quoted reason"),
             new Exemption("CallFailure", 9, "messages of gRPC and the JDK"),
+            new Exemption("HistoryFilter", 2, "it applies a user's search text"),
+            new Exemption("PlanFile", 1, "Gson gives the position of an error only in its message"),
             new Exemption("Refusals", 1, "a message of the JDK"),
             new Exemption("ErrorReporter", 1, "a message of picocli"),
             new Exemption("StartFailure", 3, "messages of gRPC and Ratis"),

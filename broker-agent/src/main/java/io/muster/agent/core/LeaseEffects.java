@@ -7,7 +7,6 @@ import io.muster.agent.core.lease.LeaseKeeper;
 import io.muster.agent.core.port.AgentListener;
 import io.muster.agent.core.session.ControllerLink;
 import io.muster.agent.core.session.SlowAnswers;
-import io.muster.client.status.RenewalGap;
 import io.muster.logging.SafeLogger;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -112,8 +111,7 @@ final class LeaseEffects implements LeaseKeeper.Events {
     public void resumed(boolean sameTenure, long nowNs) {
         long gapMs = leases.takeGapNs() / 1_000_000;
         if (hasLapsed && gapMs > 0) {
-            LOG.warn("{}", new RenewalGap(gapMs).describe("Broker " + settings.nodeId()));
-            steps.reports().vitals().gapEnded(gapMs, nowNs);
+            LOG.warn("{}", steps.reports().vitals().gapEnded(gapMs, nowNs).describe("Broker " + settings.nodeId()));
         }
         hasLapsed = false;
         if (sameTenure) {

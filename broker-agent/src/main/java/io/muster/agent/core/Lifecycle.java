@@ -90,9 +90,9 @@ final class Lifecycle {
         boolean registered = from == AgentState.REGISTERING && to == AgentState.FENCED;
         LOG.log(
                 seeking || registered ? Level.DEBUG : Level.INFO,
-                "Broker {} epoch {}: {} -> {}, because {}",
+                "Broker {}{}: {} -> {}: {}",
                 me,
-                brokerEpoch,
+                brokerEpoch < 0 ? "" : " epoch " + brokerEpoch,
                 from,
                 to,
                 reason);

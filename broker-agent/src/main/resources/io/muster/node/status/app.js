@@ -7,14 +7,13 @@ import './charts.js';
 import {brokerPage, historyPage, partitionPage} from './details.js';
 import {jobsPage} from './jobs.js';
 import {charts, overview} from './overview.js';
-import {card, clock, count, firstPaint, joined, table} from './parts.js';
+import {card, clock, count, firstPaint, isId, joined, table} from './parts.js';
 import {partitionList, resourcePage, resourcesPage} from './resources.js';
 import {runbookPage} from './runbook.js';
 import {search} from './search.js';
 
 const HEALTH = {HEALTHY: ['good', 'Healthy'], WARNING: ['warn', 'Needs attention'], CRITICAL: ['bad', 'Critical']};
 const SECTIONS = {'': 'Overview', brokers: 'Brokers', resources: 'Resources', partitions: 'Partitions', jobs: 'Jobs', history: 'History', runbooks: 'Runbooks'};
-const isId = text => /^\d{1,9}$/.test(text);
 const pathOf = address => new URL(address).hash.split('?')[0].slice(2);
 
 let isFirstFrame = true;
@@ -22,7 +21,7 @@ let isFirstFrame = true;
 function view(report) {
   const [page, name, number = ''] = pathOf(location.href).split('/');
   if (page === 'runbooks') return runbookPage(name || 'README');
-  if (!report?.cluster) return report && charts();
+  if (!report?.cluster) return report && [page ? unavailable() : '', charts()];
   if (page === 'partitions' && !name) return partitionList('');
   switch (page) {
     case 'brokers': return isId(name) ? brokerPage(report, +name) : brokersPage(report.cluster);
@@ -34,6 +33,9 @@ function view(report) {
   }
 }
 
+const unavailable = () => card('unavailable', 'This view needs a controller', 'full',
+  html`<p>No controller has answered since this page was opened. The view appears as soon as one does.</p>`);
+
 const elsewhere = () => otherPages.size === 0 ? 'Try the page of another node.'
   : html`The same page on ${joined([...otherPages].slice(0, 5).map(([id, page]) => html`<a href=${page + location.hash}>node ${id}</a>`))}.`;
 
@@ -41,22 +43,21 @@ const elsewhere = () => otherPages.size === 0 ? 'Try the page of another node.'
 const nodes = report => card('nodes', 'Nodes', 'full', table(['Id', 'Listener', 'Roles', 'Status'], report.nodes.map(node =>
     [node.id < 0 ? '?' : node.id, node.listener, node.roles.join(', '), node.failure || node.problems.join('; ') || 'ready'])));
 
-const unknownService = ({observed}) => !observed ? 'The controller\'s version does not report which are served.'
-  : observed.unknown ? `The status of ${count(observed.unknown, 'partition')} is unknown.` : '';
-
 function verdict(report) {
   if (live.isLost) {
     return ['bad', 'Not connected', html`<p>The node that serves this page does not respond. Retrying…</p><p>${elsewhere()}</p>`];
   }
   if (!report && live.hasNoController) return ['warn', 'No controller', html`<p>Node ${live.node} has no contact with a controller. Querying the other nodes…</p>`];
   if (!report) return ['', 'Connecting…', ''];
-  if (report.health === 'HEALTHY' && report.nodes.length === 0) {
+  if (report.health === 'HEALTHY' && !report.pending && report.nodes.length === 0) {
     return ['', 'Checking…', report.findings.length === 0 ? html`<p>The controller reports no problem. Querying the nodes…</p>` : report.findings.map(finding)];
   }
+  const pending = report.pending && html`<p>${report.pending}</p>`;
+  if (report.health === 'HEALTHY' && pending) return ['', 'Checking…', [pending, report.findings.map(finding)]];
   const mayBeCutOff = report.stale && report.nodes.some(node => node.failure);
   return [...HEALTH[report.health], report.findings.length === 0
-    ? html`<p>No problems. ${count(report.cluster.brokers.length, 'broker')}, ${count(report.cluster.partitions, 'partition')}. ${unknownService(report.cluster)}</p>`
-    : [report.findings.map(finding), mayBeCutOff ? html`<p><b>Node ${live.node} may be cut off from a working majority, so check the others first.</b> ${elsewhere()}</p>` : '']];
+    ? html`<p>No problems. ${count(report.cluster.brokers.length, 'broker')}, ${count(report.cluster.partitions, 'partition')}.</p>`
+    : [pending, report.findings.map(finding), mayBeCutOff ? html`<p><b>Node ${live.node} may be cut off from a working majority, so check the others first.</b> ${elsewhere()}</p>` : '']];
 }
 
 /** A link to the view that shows the same as a command, if there is one. */

@@ -55,5 +55,5 @@ export function brokersPage(cluster) {
     [id, word, endpoint, rack, applicationVersion, tagsOf.get(id)].join(' ').toLowerCase().includes(wanted.toLowerCase()))
     .slice(skip, skip + PAGE_ROWS + 1);
   return [refused(cluster), card('brokers', `Brokers (${cluster.brokers.length})`, 'full',
-    paged([...HEADINGS, 'Tags'], page.map(entry => [...row(entry), tagsOf.get(entry.broker.id) ?? 'unknown'])), field('find', 'Filter', 'search'))];
+    paged({reply: page}, [...HEADINGS, 'Tags'], entries => entries.map(entry => [...row(entry), tagsOf.get(entry.broker.id) ?? 'unknown'])), field('find', 'Filter', 'search'))];
 }

@@ -31,13 +31,13 @@ function sampled(samples, key, index) {
 }
 
 /**
- * The peak under the cursor, or else the latest one.
+ * The peak under the cursor, or else the highest one.
  * @param {Sample[]} samples
  * @param {string} key
  * @param {number | null | undefined} index
  */
 function peak(samples, key, index) {
-  const sample = typeof index === 'number' ? samples[index] : samples.filter(other => other[key]).at(-1);
+  const sample = typeof index === 'number' ? samples[index] : samples.filter(other => other[key]).sort((a, b) => a[key] - b[key]).at(-1);
   return sample ? `peak ${valueOf(sample, key)} near ${clock(sample.timeMs)}` : 'none seen';
 }
 

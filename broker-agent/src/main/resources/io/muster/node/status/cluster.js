@@ -92,15 +92,17 @@ export async function call(method, request, token) {
   try {
     const response = await fetch(`status/api/${method}?request=${encodeURIComponent(JSON.stringify(request))}`,
       token === undefined ? {} : {method: 'POST', headers: {Authorization: `Bearer ${token}`}});
-    return response.ok ? {reply: await response.json()} : {error: await response.text() || `The request failed with HTTP status ${response.status}.`};
+    return response.ok ? {reply: await response.json()}
+      : {error: await response.text() || `The request failed with HTTP status ${response.status}.`, isUnavailable: response.status >= 500};
   } catch (failure) {
-    return {error: failure instanceof SyntaxError ? 'The reply is not JSON. If a proxy needs a login, reload the page.' : `Node ${live.node} did not respond.`};
+    return {error: failure instanceof SyntaxError ? 'The reply is not JSON. If a proxy needs a login, reload the page.' : `Node ${live.node} did not respond.`,
+      isUnavailable: !(failure instanceof SyntaxError)};
   }
 }
 
 /**
  * The last answer to a question: {reply}, {error}, or {} before the first. It is asked again when it may have changed, but what takes
- * the controller long is asked seldom.
+ * the controller long is asked seldom. Without a controller the last reply stays, and the page marks it as out of date.
  */
 export function ask(method, request) {
   const key = method + JSON.stringify(request);
@@ -113,11 +115,14 @@ export function ask(method, request) {
     Object.assign(known, {state, dueMs: Infinity});
     call(method, request).then(answer => {
       const pauseMs = Math.min(30_000, Math.max(2000, 10 * (performance.now() - beganMs)));
-      Object.assign(known, {answer, dueMs: performance.now() + pauseMs});
+      // A failure takes a whole timeout, which says nothing about the cost of the question.
+      Object.assign(known, {answer, failedInOutage: live.isLost || live.report.stale, dueMs: performance.now() + (answer.isUnavailable ? 2000 : pauseMs)});
       redraw();
     });
   }
-  return known.answer;
+  const isOutage = live.isLost || live.report.stale;
+  if (known.answer.reply) known.lastAnswer = known.answer;
+  return known.answer.isUnavailable && known.lastAnswer && (isOutage || known.failedInOutage) ? known.lastAnswer : known.answer;
 }
 
 export const forgetAnswers = () => answers.clear();

@@ -1,11 +1,13 @@
 // The pages of one broker, one partition, and the history.
 import {html} from './lit-html.js';
 import {ask} from './cluster.js';
-import {action} from './actions.js';
+import {action, operationActions} from './actions.js';
 import {ELECTION, ELECTORS, KINDS, changes} from './history.js';
+import {jobCard} from './jobs.js';
 import {brokerProblems, brokerVitals, gateOf, replicaTable, service} from './observed.js';
-import {age, answered, badge, brokerLink, brokerState, card, choices, choose, clock, count, facts, field, forecast, joined, list, number, partitionLink,
-  replicas, resourceLink, table, tags, words} from './parts.js';
+import {PAGE_ROWS, age, answered, badBroker, badge, brokerLink, brokerState, card, choices, choose, clock, count, facts, field, forecast, joined, list,
+  nameAndNumber, number, partitionLink, replicas, resourceLink, table, tags, words} from './parts.js';
+import {meant} from './search.js';
 
 const MINUTE_MS = 60_000;
 const MOVES_SHOWN = 10;
@@ -44,6 +46,7 @@ export function brokerPage({cluster, nodes}, id) {
   const explanation = ask('ExplainBroker', {id});
   const loss = ask('Forecast', {suppositions: [{lostBroker: id}]});
   const drain = {kind: 'DRAIN', brokers: [id]};
+  const operation = cluster.operations.find(open => open.id === broker.operation);
   const cordon = broker.cordoned ? 'Uncordon' : 'Cordon';
   return [
     card('broker', `Broker ${id}`, '', html`
@@ -53,9 +56,10 @@ export function brokerPage({cluster, nodes}, id) {
       ${facts({Address: broker.endpoint, Rack: broker.rack || 'none', Tags: explanation.reply ? tags(explanation.reply.broker.tags) : 'unknown',
         'Application version': broker.applicationVersion || 'none',
         Version: broker.version || 'unknown', Voter: broker.voter ? 'yes' : 'no', ...brokerVitals(broker)})}
+      ${operation && html`<p>${operation.waitsFor}.</p>`}
       ${gateProblem && html`<p>The gate is closed: ${gateProblem}.</p>`}
       ${answered(explanation, reply => list([...reply.reasons, ...node?.problems ?? []]))}`,
-    html`<span>${action(cordon, `muster brokers ${cordon.toLowerCase()} ${id}`, 'SetBrokerCordon', {id, cordoned: !broker.cordoned})}
+    operation ? html`<span>${operationActions(operation)}</span>` : html`<span>${action(cordon, `muster brokers ${cordon.toLowerCase()} ${id}`, 'SetBrokerCordon', {id, cordoned: !broker.cordoned})}
       ${action('Drain', `muster brokers drain ${id}`, 'Drain', drain, {operation: drain})}</span>`),
     card('stop', 'Can I stop it?', '', html`${verdict}<h3>If it stays down</h3>${answered(loss, forecast)}`),
     card('would-move', 'Replicas that would move', '', answered(loss, ({moves, moveCount}) => moveCount === 0 ? html`<p>None.</p>` : html`
@@ -82,26 +86,48 @@ export function partitionPage(resource, partition) {
       ${list([p.reason, leaderReason, movement].filter(Boolean))}`),
     isParked ? action('Release', `muster partitions release ${resource}/${partition}`, 'ReleasePartition', {resource, partition}) : ''),
     card('replicas', 'Replicas', 'wide', answered(explanation, reply => replicaTable(reply.partition))),
+    explanation.reply?.job ? jobCard(explanation.reply.job) : '',
     card('elsewhere', 'Placement', 'full', answered(explanation, reply => table(['Broker', 'Replica', 'Reason'],
       [...reply.brokers].sort((a, b) => b.holds - a.holds).map(({id, holds, reason}) => [brokerLink(id), holds ? 'yes' : 'no', reason])))),
     lastChanges({resource, partition})];
 }
 
+/**
+ * The filter for a typed name, or an answer instead of the history. A name that matches nothing stays, because it may be that of a deleted resource.
+ * @returns {{filter?: object, similar?: string[], answer?: object}}
+ */
+function resourceFilter(text) {
+  const {name, partition} = nameAndNumber(text);
+  if (!name) return {filter: {}};
+  const answers = [ask('ListResources', {name, limit: 1}), ask('ListResources', {nameContains: name, limit: PAGE_ROWS})];
+  const unanswered = answers.find(({reply}) => !reply);
+  if (unanswered) return {answer: unanswered};
+  const [[exact], similar] = answers.map(({reply}) => reply.resources.map(resource => resource.name));
+  const resource = meant(name, exact, similar);
+  return resource || similar.length === 0 ? {filter: {resource: resource ?? name, partition}} : {similar};
+}
+
+const chooseAmong = names => html`<p>Several resources match: ${joined(names.map(name =>
+  html`<a class="name" href="#/history?${new URLSearchParams({...Object.fromEntries(choices()), resource: name})}">${name}</a>`))}.</p>`;
+
 export function historyPage({cluster}) {
-  const {minutes, broker, resource, actor, kind: typed = ''} = Object.fromEntries(choices());
+  const {minutes, broker, resource = '', actor = '', kind: typed = ''} = Object.fromEntries(choices());
+  const {filter, similar, answer} = resourceFilter(resource);
   const kind = typed.toUpperCase().replaceAll(/[ -]/g, '_');
-  const isForElections = kind === ELECTION || actor === ELECTORS;
+  const isForElections = kind === ELECTION || actor.toLowerCase() === ELECTORS;
   // The time is no part of the question, which would otherwise be another one every second.
   const isRecent = change => !minutes || cluster.nowMs - (change.timestampMs || change.beforeMs) <= minutes * MINUTE_MS;
-  const matches = change => isRecent(change) && (!kind || change.cause.kind === kind) && (!actor || change.cause.actor === actor);
+  const matches = change => isRecent(change) && (!kind || change.cause.kind === kind) && change.cause.actor.toLowerCase().includes(actor.toLowerCase());
   const result = kind && !KINDS.includes(kind) ? {error: `There is no kind '${typed}'. Choose one from the list.`}
-    : ask('ReadHistory', {broker, resource, ...isForElections ? {} : {actor, kinds: kind ? [kind] : []}, limit: HISTORY_SHOWN});
+    : badBroker(broker) ?? answer ?? (filter && ask('ReadHistory',
+      {broker: broker || undefined, ...filter, ...isForElections ? {} : {actorContains: actor, kinds: kind ? [kind] : []}, limit: HISTORY_SHOWN}));
   return card('history', 'History', 'full', html`
     <p class="fields">${field('minutes', 'Last minutes', 'number')} ${field('broker', 'Broker', 'number')}
       ${field('resource', 'Resource')} ${field('actor', 'By')}
       <label>Kind <select @change=${event => choose('kind', event.target.value)}><option value="" .selected=${!kind}>all</option>
         ${KINDS.map(name => html`<option .selected=${name === kind}>${words(name)}</option>`)}</select></label></p>
-    ${answered(result, reply => html`
+    ${filter?.resource ? html`<p class="quiet">Changes of ${filter.resource}${filter.partition ? `/${filter.partition}` : ''}</p>` : ''}
+    ${!result ? chooseAmong(similar) : answered(result, reply => html`
       ${reply.changes.length === HISTORY_SHOWN && isRecent(reply.changes[0])
         ? html`<p class="quiet">Only the newest ${HISTORY_SHOWN} changes were read. Use a filter to see older ones.</p>` : ''}
       ${changes(reply.changes, {matches, folds: !kind && !actor})} ${reach(reply)}`)}`);

@@ -5,7 +5,7 @@ import {age, badge, brokerLink, count, number, table, words} from './parts.js';
 
 /** @typedef {Record<string, any>} Message A message of admin.proto or observed.proto, as JSON. */
 
-const TONES = {SERVED: 'good', SERVING: 'good', STANDBY: 'good', UNSERVED: 'bad', SUSPENDED: 'bad', FAILING: 'bad', STUCK: 'bad'};
+const TONES = {SERVED: 'good', SERVING: 'good', STANDBY: 'good', DORMANT: '', UNSERVED: 'bad', SUSPENDED: 'bad', FAILING: 'bad', STUCK: 'bad'};
 
 /** @param {string} state of a partition or a replica */
 const stateBadge = state => badge(TONES[state] ?? 'warn', words(state));

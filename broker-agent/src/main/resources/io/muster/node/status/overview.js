@@ -1,6 +1,6 @@
 // The first view: one card for each question of somebody on call.
 import {html} from './lit-html.js';
-import {action} from './actions.js';
+import {action, operationActions} from './actions.js';
 import {brokersCard} from './brokers.js';
 import {changes} from './history.js';
 import {load} from './load.js';
@@ -48,7 +48,7 @@ const ledByTheSilent = cluster => cluster.brokers.filter(looksDead).reduce((sum,
 
 /** The partitions that are meant to have no leader. */
 const resting = cluster => Object.entries({paused: cluster.pausedPartitions, dormant: cluster.dormantPartitions})
-  .filter(([, total]) => total).map(([word, total]) => badge('warn', `${number(total)} ${word}`));
+  .filter(([, total]) => total).map(([word, total]) => badge(word === 'paused' ? 'warn' : '', `${number(total)} ${word}`));
 
 function partitions(cluster) {
   const troubles = [...cluster.troubles, ...cluster.observedTroubles];
@@ -59,7 +59,8 @@ function partitions(cluster) {
     const intended = kind === 'LEADERLESS' ? resting(cluster) : [];
     const label = html`<span class="line">${(total || intended.length) && show ? html`<a href="#/partitions?show=${show}">${name}</a>` : name}</span>`;
     if (!total) return isRare ? [] : [[label, intended.length ? intended : badge('', total ?? 'unknown'), '', '']];
-    return [[label, [badge(tone, number(total)), intended], trouble ? age(trouble.sinceMs) : '', trouble?.examples.slice(0, 1).map(partitionLink)]];
+    // A gap that has not lasted is no finding, so it must not look like one beside the verdict.
+    return [[label, [badge(trouble || tone === 'warn' ? tone : 'warn', number(total)), intended], trouble ? age(trouble.sinceMs) : '', trouble?.examples.slice(0, 1).map(partitionLink)]];
   });
   return card('partitions', 'Partitions', '', table(['State', 'Count', 'For', 'Example'], rows),
     html`<a href="#/resources">${number(cluster.partitions)} in ${count(cluster.resourceCount, 'resource')}</a>`);
@@ -78,14 +79,12 @@ function moves(cluster) {
 }
 
 function operation(open) {
-  const change = verb => action(verb, `muster operations ${verb.toLowerCase()} ${open.id}`, 'ChangeOperation', {id: open.id, action: verb.toUpperCase()});
   const isPaused = open.state === 'PAUSED';
-  const canPause = !['MAINTENANCE', 'REPLACE_NOW'].includes(open.kind);
   return html`
     <p>${badge('warn', words(open.kind))} broker ${joined(open.brokers.map(brokerLink))}, by ${open.actor}
-      ${canPause ? change(isPaused ? 'Resume' : 'Pause') : ''} ${change('Cancel')}</p>
+      ${operationActions(open)}</p>
     <p><progress aria-label="Progress" max=${open.total || 1} value=${open.done}></progress> ${number(open.done)} of ${number(open.total)},
-      ${isPaused ? 'paused' : +open.leftMs < 0 ? 'too early for an estimate' : `about ${duration(+open.leftMs)} left`}</p>
+      ${isPaused ? 'paused' : +open.leftMs < 0 ? 'no estimate' : `about ${duration(+open.leftMs)} left`}</p>
     <p class="quiet">${open.waitsFor}</p>`;
 }
 

@@ -109,9 +109,32 @@ const pageNumber = () => /^[1-9]\d{0,6}$/.test(choices().get('page')) ? +choices
 /** One extra row shows whether there is a next page. */
 export const pageRequest = () => ({skip: (pageNumber() - 1) * PAGE_ROWS, limit: PAGE_ROWS + 1});
 
-export const paged = (headings, rows) => html`
-  ${pageNumber() === 1 && rows.length <= PAGE_ROWS ? '' : html`<p class="fields">
-    <button ?disabled=${pageNumber() === 1} @click=${() => choose('page', pageNumber() - 1)}>Previous</button>
-    ${field('page', 'Page', 'number', '1')}
-    <button ?disabled=${rows.length <= PAGE_ROWS} @click=${() => choose('page', pageNumber() + 1)}>Next</button></p>`}
-  ${rows.length ? table(headings, rows.slice(0, PAGE_ROWS)) : html`<p class="quiet">Nothing matches.</p>`}`;
+/** A button at the end of the list is not disabled, or it would lose the focus. */
+const turn = (label, by, isPossible) =>
+  html`<button aria-disabled=${!isPossible} @click=${() => isPossible && choose('page', pageNumber() + by)}>${label}</button>`;
+
+/**
+ * One page of a table. The pager stays while the next one loads.
+ * @param {{reply?: any, error?: string}} answer
+ * @param {string[]} headings
+ * @param {(reply: any) => unknown[][]} rowsOf
+ */
+export function paged(answer, headings, rowsOf) {
+  const rows = answer.reply ? rowsOf(answer.reply) : [];
+  return html`
+    ${!choices().has('page') && rows.length <= PAGE_ROWS ? '' : html`<p class="fields">
+      ${turn('Previous', -1, pageNumber() > 1)} ${field('page', 'Page', 'number', '1')} ${turn('Next', 1, rows.length > PAGE_ROWS)}</p>`}
+    ${answered(answer, () => rows.length ? table(headings, rows.slice(0, PAGE_ROWS)) : html`<p class="quiet">Nothing matches.</p>`)}`;
+}
+
+/** @param {string} text */
+export const isId = text => /^\d{1,9}$/.test(text);
+
+/** The answer to a filter that is no broker id; undefined if it is one, or empty. @param {string | undefined} broker */
+export const badBroker = broker => broker && !isId(broker) ? {error: `'${broker}' is no broker id. Enter a whole number, such as 3.`} : undefined;
+
+/** Splits "orders/3" as the tables show it. The number is undefined for "orders". @param {string} text */
+export function nameAndNumber(text) {
+  const [, name, partition] = /^(.*?)(?:\s*\/\s*(\d{0,9}))?$/s.exec(text) ?? [];
+  return {name, partition: partition || undefined};
+}

@@ -3,7 +3,7 @@
 import {html} from './lit-html.js';
 import {addressed, ask} from './cluster.js';
 import {replicaProblems, service} from './observed.js';
-import {answered, badge, brokerLink, card, choices, choose, duration, facts, field, isNode, number, pageRequest, paged, partitionLink, replicas,
+import {answered, badBroker, badge, brokerLink, card, choices, choose, duration, facts, field, isNode, number, pageRequest, paged, partitionLink, replicas,
   resourceLink, tags, words} from './parts.js';
 
 /** @typedef {Record<string, any>} Message A message of admin.proto, as JSON. */
@@ -20,7 +20,7 @@ function health(resource) {
   const problem = (tone, partitions, text, show) =>
     partitions && html`<a class="badge ${tone}" href="#/resources/${encodeURIComponent(resource.name)}?show=${show}">${number(partitions)} ${text}</a>`;
   const badges = [
-    resource.paused && badge('warn', 'paused'), resource.dormant && badge('warn', 'dormant'), resource.plannedPartitions && badge('warn', 'resizing'),
+    resource.paused && badge('warn', 'paused'), resource.dormant && badge('', 'dormant'), resource.plannedPartitions && badge('warn', 'resizing'),
     problem('bad', unserved, 'unserved', 'unserved'),
     !resource.paused && !resource.dormant && problem('bad', resource.leaderless, 'without a leader', 'leaderless'),
     problem('bad', failing, 'failing', 'failing'), problem('bad', stuck, 'stuck', 'failing'),
@@ -36,9 +36,9 @@ export function resourcesPage(cluster) {
   const result = ask('ListResources', {nameContains: wanted, ...pageRequest()});
   return card('resources', `Resources (${number(cluster.resourceCount)})`, 'full', cluster.resourceCount === 0
     ? html`<p>There are no resources. <code>${addressed('muster resources create NAME --partitions 12 --replicas 1')}</code> creates one.</p>`
-    : answered(result, reply => paged(['Name', 'Health', 'Partitions', 'Replicas', 'State', 'Ownership', 'Weight'], reply.resources.map(resource => [
+    : paged(result, ['Name', 'Health', 'Partitions', 'Replicas', 'State', 'Ownership', 'Weight'], reply => reply.resources.map(resource => [
       resourceLink(resource.name), health(resource), number(resource.partitions), resource.replicas, mode(resource.stateKind),
-      mode(resource.ownership), resource.weight]))), html`
+      mode(resource.ownership), resource.weight])), html`
     <span class="fields">${isNode(wanted) ? html`<a href="#/brokers/${wanted}">Show broker ${wanted}</a>` : ''} ${field('name', 'Name contains', 'search')}</span>`);
 }
 
@@ -60,7 +60,7 @@ function policy({failures = {}, ...resource}) {
     'Prepare timeout': time(failures.prepareTimeoutMs),
     'Weight': resource.weight,
     'Required tags': tags(resource.requiredTags),
-    ...resource.candidates?.length && {'Candidates': resource.candidates.join(', ')},
+    ...resource.candidates?.length && {'Candidates': resource.candidates.map(id => id === resource.elected ? `${id} (owner)` : id).join(', ')},
     ...resource.colocatedWith && {'Colocated with': resourceLink(resource.colocatedWith)},
     ...resource.apartFrom && {'Apart from': resourceLink(resource.apartFrom)}});
 }
@@ -71,11 +71,11 @@ const detail = partition => [replicaProblems(partition), partition.phase === 'PA
 /** @param {string} resource empty for all resources */
 export function partitionList(resource) {
   const {broker, show = ''} = Object.fromEntries(choices());
-  const result = ask('ListPartitions', {resource, broker, ...show && Object.hasOwn(FILTERS, show) ? {[show]: true} : {}, ...pageRequest()});
-  return card('partition-list', 'Partitions', 'full', answered(result, reply =>
-    paged(['Partition', 'Service', 'Assignment', 'Leader', 'Replicas', 'Leader epoch', 'Load', 'Detail'], reply.partitions.map(p => [
+  const result = badBroker(broker) ?? ask('ListPartitions', {resource, broker: broker || undefined, ...show && Object.hasOwn(FILTERS, show) ? {[show]: true} : {}, ...pageRequest()});
+  return card('partition-list', 'Partitions', 'full', paged(result,
+    ['Partition', 'Service', 'Assignment', 'Leader', 'Replicas', 'Leader epoch', 'Load', 'Detail'], reply => reply.partitions.map(p => [
       partitionLink(p), service(p), words(p.phase) + (p.pinned ? ', pinned' : ''),
-      p.leader < 0 ? 'none' : brokerLink(p.leader), replicas(p), p.leaderEpoch, p.load, detail(p)]))), html`
+      p.leader < 0 ? 'none' : brokerLink(p.leader), replicas(p), p.leaderEpoch, p.load, detail(p)])), html`
     <span class="fields">${field('broker', 'Broker', 'number')}
       <label>Show <select @change=${event => choose('show', event.target.value)}>
         ${Object.entries(FILTERS).map(([key, label]) => html`<option value=${key} .selected=${key === show}>${label}</option>`)}

@@ -4,6 +4,7 @@ import io.muster.cli.output.Table;
 import io.muster.metadata.image.resource.LoadSteps;
 import io.muster.rpc.v1.PartitionInfo;
 import io.muster.rpc.v1.PartitionPhase;
+import io.muster.rpc.v1.WaitsFor;
 import java.io.PrintWriter;
 import java.util.List;
 
@@ -33,7 +34,7 @@ public final class PartitionPrinter {
 
     public static String phase(PartitionInfo p) {
         StringBuilder text = new StringBuilder(Labels.words(p.getPhase()));
-        if (p.getReleasing() >= 0) {
+        if (p.getReleasing() >= 0 && p.getWaitsFor() != WaitsFor.END_OF_LEASE) {
             text.append(", releasing ").append(p.getReleasing());
         }
         if (p.getTarget() >= 0) {
@@ -86,6 +87,7 @@ public final class PartitionPrinter {
                         ? "waiting for a candidate"
                         : "waiting for an eligible broker to join";
             case PLACEMENT -> "waiting a few seconds for broker " + awaited(p) + ", then moving to another broker";
+            case END_OF_LEASE -> "waiting for the lease of the fenced broker " + awaited(p) + " to end";
             case RESUMPTION -> "its resource is paused";
             case DELETION -> "its resource is being deleted";
             case WAITS_FOR_NOTHING, RELEASE_OF_OWNER, RELEASE_BY_OPERATOR, UNRECOGNIZED -> "";

@@ -5,6 +5,7 @@ import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.OperationRecord;
 import io.muster.log.v1.Record;
 import io.muster.metadata.image.Applied;
+import io.muster.metadata.image.ImageDelta;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import java.util.Arrays;
@@ -59,18 +60,26 @@ public final class Attribution {
                         .anyMatch(change -> advances(open, change.before(), change.after())))
                 .map(OperationRecord::getOperationId)
                 .findFirst()
-                .filter(id -> kind != CauseKind.READY_CHANGE || !hasFailedReplica(applied));
+                .filter(id -> kind != CauseKind.READY_CHANGE
+                        || applied.delta().partitions().stream().noneMatch(Attribution::hasFailedReplica));
+    }
+
+    /** The operation that one change of a committed batch is a step of. */
+    public static Optional<OperationRecord> operationOf(Applied applied, ImageDelta.PartitionChange change) {
+        return applied.before().operations().open().stream()
+                .filter(open -> STEPS.contains(applied.batch().getCause().getKind())
+                        && advances(open, change.before(), change.after())
+                        && !hasFailedReplica(change))
+                .findFirst();
     }
 
     /** An eviction or a lost replica is a fault, not a step of an operation. */
-    private static boolean hasFailedReplica(Applied applied) {
-        return applied.delta().partitions().stream().anyMatch(change -> {
-            PartitionState before = change.before();
-            PartitionState after = change.after();
-            return before != null
-                    && after != null
-                    && Arrays.stream(before.readyBrokers()).anyMatch(id -> after.keeps(id) && !after.isReady(id));
-        });
+    private static boolean hasFailedReplica(ImageDelta.PartitionChange change) {
+        PartitionState before = change.before();
+        PartitionState after = change.after();
+        return before != null
+                && after != null
+                && Arrays.stream(before.readyBrokers()).anyMatch(id -> after.keeps(id) && !after.isReady(id));
     }
 
     private static boolean advances(

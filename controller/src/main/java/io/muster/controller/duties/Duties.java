@@ -32,6 +32,7 @@ public final class Duties {
     private final HandOverDuty handOvers;
     private final ForgetDuty forgetting;
     private final UnusedNamesDuty unusedNames;
+    private final KnownJobsDuty knownJobs;
     private final ParkingLog parking;
     private DormantSlots dormant = new DormantSlots(MetadataImage.EMPTY);
 
@@ -81,6 +82,7 @@ public final class Duties {
         this.handOvers = new HandOverDuty(commands, observed.ownerRequests(), balance, operations, nowNs);
         this.forgetting = new ForgetDuty(commands, failures, settings, nowNs);
         this.unusedNames = new UnusedNamesDuty(commands, nowNs);
+        this.knownJobs = new KnownJobsDuty(commands, observed, nowNs);
         this.parking = new ParkingLog(settings);
         onImageReplaced(image, nowNs);
         first.run(image, nowNs);
@@ -133,6 +135,7 @@ public final class Duties {
         drops.run(committed, nowNs);
         forgetting.run(committed, nowNs, clockMs);
         unusedNames.run(committed, nowNs);
+        knownJobs.run(committed, nowNs, clockMs);
     }
 
     /** How the brokers are, as the duties see it. */

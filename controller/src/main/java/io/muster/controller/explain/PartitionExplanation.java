@@ -17,6 +17,7 @@ import io.muster.controller.placement.rules.Rollout;
 import io.muster.controller.placement.rules.Separation;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.broker.Broker;
 import io.muster.rpc.v1.BrokerAnswer;
 import io.muster.rpc.v1.ExplainPartitionReply;
 import java.util.Arrays;
@@ -85,6 +86,10 @@ public final class PartitionExplanation {
     }
 
     private String movement() {
+        if (state.isHandingOver()
+                && image.broker(state.releasing()).filter(Broker::isLive).isEmpty()) {
+            return "Broker " + state.releasing() + " is fenced, and the next owner waits for the end of its lease.";
+        }
         if (state.isHandingOver()) {
             return "A hand-over is in progress: broker " + state.releasing() + " has to release it"
                     + (state.target() == PartitionState.NONE ? "." : ", then broker " + state.target() + " leads it.")

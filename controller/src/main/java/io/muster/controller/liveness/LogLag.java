@@ -1,5 +1,7 @@
 package io.muster.controller.liveness;
 
+import io.muster.text.Lengths;
+import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
@@ -50,7 +52,8 @@ final class LogLag {
                 return "";
             }
             return "It heartbeats, but has not applied the log beyond offset " + track.appliedOffset + " for "
-                    + stuckNs / 1_000_000 + " ms, and most brokers have reached offset " + mostReached + ".";
+                    + Lengths.words(Duration.ofNanos(stuckNs)) + ", and most brokers have reached offset " + mostReached
+                    + ".";
         }
     }
 }

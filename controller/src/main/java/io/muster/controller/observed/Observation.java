@@ -123,10 +123,7 @@ public final class Observation implements Evidence {
             return false;
         }
         ObservedBroker owner = broker(partition.owner());
-        // An owner that has applied the whole log and reports nothing has released it, and only the commit of that is
-        // missing.
-        boolean hasReleased = owner.isSteady(partition) && owner.report().offset() >= image.nextOffset();
-        return !owner.isFenced() && !owner.lacksLease() && owner.state(partition) == State.RELEASING && !hasReleased;
+        return !owner.isFenced() && !owner.lacksLease() && owner.isReleasing(partition);
     }
 
     /** The partitions that have waited for such an owner for at least {@code ms}. */
@@ -299,6 +296,11 @@ public final class Observation implements Evidence {
         } else if (broker.isSilent() && !broker.isFenced()) {
             status.setSinceMs(wallMs(broker.report().heardNs()))
                     .setError("the controller receives no heartbeats from the broker");
+        } else if (broker.isFenced() && !broker.isHeard()) {
+            status.setError(
+                    partition.releasing() == broker.id()
+                            ? "the broker is fenced, and the next owner waits for the end of its lease"
+                            : "the broker is fenced");
         } else if (status.getState() == State.SUSPENDED) {
             broker.report().leaseLostNs().ifPresent(lostNs -> status.setSinceMs(wallMs(lostNs)));
         }

@@ -8,7 +8,7 @@ import io.muster.rpc.v1.ReplicaStatus.State;
  * One broker at one instant.
  *
  * @param report its last report to this controller, which is outdated unless it {@code isHeard}
- * @param isHeard it has sent a heartbeat within the lease duration
+ * @param isHeard it has sent a heartbeat within the lease duration, and has not been fenced without a session since
  * @param isSilent it has sent none for that long; a new controller finds a broker neither heard nor silent
  * @param mayHaveLease false if its lease has ended by the controller's clock, or if it is silent and no voter knows of a renewal
  */
@@ -63,9 +63,12 @@ record ObservedBroker(
         return partition.isReady(id) && partition.resource().id() < report.offset() ? State.STANDBY : State.PREPARING;
     }
 
-    /** True if it reports no condition for the partition. */
-    boolean isSteady(PartitionState partition) {
-        return conditionsOf(partition).state(partition.partition()) == null;
+    /** True if it reports that work of its ownership still runs. One that gives a reason waits for something else. */
+    boolean isReleasing(PartitionState partition) {
+        ReplicaConditions conditions = conditionsOf(partition);
+        ReplicaConditions.Detail detail = conditions.detail(partition.partition());
+        return conditions.state(partition.partition()) == State.RELEASING
+                && (detail == null || detail.error().isEmpty());
     }
 
     boolean hasLostData() {

@@ -1,5 +1,6 @@
 package io.muster.controller.observed;
 
+import com.google.common.collect.Streams;
 import io.muster.controller.observed.ReportedJobs.Entry;
 import io.muster.controller.placement.election.Dormancy;
 import io.muster.metadata.image.Checkpoint;
@@ -13,7 +14,9 @@ import io.muster.rpc.v1.JobInfo.Activity;
 import io.muster.rpc.v1.JobState;
 import io.muster.rpc.v1.PartitionStatus.Service;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
@@ -39,6 +42,9 @@ public final class ObservedJobs {
         RoaringBitmap numbers = new RoaringBitmap();
         reports.of(resource).keySet().forEach(numbers::add);
         image.checkpoints().partitionsOf(resource).forEach(numbers::add);
+        if (resource.hasJobs()) {
+            numbers.add(0L, resource.partitions());
+        }
         return numbers.stream()
                 .filter(number -> number > after)
                 .boxed()
@@ -50,6 +56,9 @@ public final class ObservedJobs {
         Entry entry = reports.of(state);
         Optional<Checkpoint> saved = image.checkpoints().at(state.slot());
         if (entry != null
+                || image.resource(state.resource().id())
+                        .filter(Resource::hasJobs)
+                        .isPresent()
                 || saved.filter(each -> JobRecord.hasState(each.value())).isPresent()) {
             return isCurrent(entry, state) || !hasReportedAll(state); // a release may replace a job with other work
         }
@@ -59,6 +68,17 @@ public final class ObservedJobs {
                 && saved.flatMap(each -> JobRecord.parse(each.value().toStringUtf8()))
                         .filter(record -> record.run().size() != 1)
                         .isPresent();
+    }
+
+    /** The ids of the resources that are recorded as running jobs, although all their partitions are served without one. Drops their old reports. */
+    public List<Long> takeFormerResources() {
+        List<Resource> former = Streams.stream(image.resources())
+                .filter(Resource::hasJobs)
+                .filter(resource -> IntStream.range(0, resource.partitions())
+                        .noneMatch(number -> isJob(image.partitionAt(resource.slotOf(number)))))
+                .toList();
+        former.forEach(reports::forget);
+        return former.stream().map(Resource::id).toList();
     }
 
     private static boolean isCurrent(@Nullable Entry entry, PartitionState state) {
@@ -159,8 +179,11 @@ public final class ObservedJobs {
         if (activity != Activity.RUNNING) {
             job.clearRunningSinceMs();
         }
-        if (activity == Activity.PAUSED || activity == Activity.DORMANT) {
-            job.clearNextRunMs();
+        // Only its next owner knows whether a failed run is repeated at once.
+        boolean isUnplanned =
+                activity == Activity.UNSERVED && (job.getIsDueOnMove() || job.getOutcome() == JobState.Outcome.FAILED);
+        if (activity == Activity.PAUSED || activity == Activity.DORMANT || isUnplanned) {
+            job.clearNextRunMs().clearIsDueOnMove();
         }
         return JobInfo.newBuilder()
                 .setResource(state.resource().name())
@@ -168,7 +191,16 @@ public final class ObservedJobs {
                 .setOwner(state.owner())
                 .setActivity(activity)
                 .setState(job)
+                .setIsLastRunLost(job.getLastStartMs() == 0 && mayHaveRunUnseen(state))
                 .build();
+    }
+
+    /** Work for each key has no schedule, and no last run. */
+    private boolean mayHaveRunUnseen(PartitionState state) {
+        Entry entry = reports.of(state);
+        return reports.isOfEarlierTerm(state.resource())
+                && (entry == null || entry.state().getNextRunMs() > 0)
+                && savedState(state).isEmpty();
     }
 
     private JobState knownState(PartitionState state) {

@@ -41,7 +41,7 @@ public final class ObservedStatus {
     private final OwnerRequests ownerRequests = new OwnerRequests(optionalHandOvers::isOrdered);
     private final FailureTracker recentFailures = new FailureTracker(ownerRequests.waiting());
     private final ServiceHistory history = new ServiceHistory();
-    private final ReportedJobs jobs = new ReportedJobs();
+    private final ReportedJobs jobs;
     private final JobOrders jobOrders = new JobOrders();
     private final RolloutJudge rollouts;
     private volatile long sampledNs;
@@ -56,6 +56,7 @@ public final class ObservedStatus {
             long termOffset,
             long nowNs) {
         this.rollouts = new RolloutJudge(termOffset, reports);
+        this.jobs = new ReportedJobs(termOffset);
         this.departed = departed;
         this.liveness = liveness;
         this.leaseNs = leaseNs;
@@ -223,11 +224,12 @@ public final class ObservedStatus {
         long silenceNs =
                 Math.min(nowNs - report.heardNs(), nowNs - life.skippedNs().orElse(report.heardNs()));
         boolean isSilent = grants != null && silenceNs > leaseNs.getAsLong();
+        boolean isFenced = registered == null || !registered.isLive();
         return new ObservedBroker(
                 id,
                 report,
-                registered == null || !registered.isLive(),
-                hasReported && !isSilent,
+                isFenced,
+                hasReported && !isSilent && (!isFenced || life.hasSession()),
                 isSilent,
                 life.hasSession(),
                 grants == null || (life.leaseLeftMs() > 0 && (!isSilent || life.isLeaseConfirmed())),

@@ -279,10 +279,11 @@ public final class OwnerRequests {
         return Collections.unmodifiableSet(waiting);
     }
 
-    /** The requests that have waited for so long that an operator should know, oldest first. */
+    /** The requests that have waited for so long that an operator should know, oldest first. One that its owner keeps offering waits for the log. */
     public synchronized List<Request> longWaiting(long nowNs) {
         return bySlot.values().stream()
                 .filter(entry -> !entry.isAgreed && nowNs - entry.askedNs >= REPORTED_AFTER_NS)
+                .filter(entry -> entry.offerEndNs < nowNs - RECENT_NS)
                 .map(entry -> entry.request)
                 .toList();
     }

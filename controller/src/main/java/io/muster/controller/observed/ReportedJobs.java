@@ -8,6 +8,8 @@ import io.muster.rpc.v1.JobReport;
 import io.muster.rpc.v1.JobState;
 import io.muster.rpc.v1.JobState.Outcome;
 import io.muster.rpc.v1.StatusUpdate;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -33,7 +35,15 @@ public final class ReportedJobs {
     /** Guarded by this. */
     private int size;
 
-    ReportedJobs() {}
+    /** The ids of the resources that have got a first report of a partition since {@link #takeNewResources}. Guarded by this. */
+    private final Set<Long> grown = new HashSet<>();
+
+    private final long termOffset;
+
+    /** @param termOffset the next offset when the term began */
+    ReportedJobs(long termOffset) {
+        this.termOffset = termOffset;
+    }
 
     public void report(MetadataImage image, int broker, StatusUpdate update) {
         update.getJobsList().forEach(report -> add(image, broker, report));
@@ -59,6 +69,7 @@ public final class ReportedJobs {
         JobState state = JobRecord.printable(report.getState());
         if (before == null) {
             size++;
+            grown.add(key.resourceId);
         } else if (!report.getHasRun()) {
             state = inherit(before.state, state);
         } else if (before.state.getFailing()
@@ -70,6 +81,23 @@ public final class ReportedJobs {
         entries.put(key.partition, new Entry(report.getLeaderEpoch(), state));
         keepIf(state.getFailing(), failing, key);
         keepIf(state.getCutShortRuns() >= JobRecord.CUTS_MIN, cutShort, key);
+    }
+
+    /** The ids of the resources whose partitions have all reported a job, although the log does not say so. Each is returned once. */
+    public synchronized List<Long> takeNewResources(MetadataImage image) {
+        List<Long> complete = grown.stream()
+                .flatMap(id -> image.resource(id).stream())
+                .filter(resource -> !resource.hasJobs() && of(resource).size() >= resource.planned())
+                .map(Resource::id)
+                .sorted()
+                .toList();
+        grown.removeIf(id -> id < image.nextOffset()); // a broker's image may be ahead
+        return complete;
+    }
+
+    /** True if an earlier controller may have had reports of the resource. */
+    boolean isOfEarlierTerm(Resource resource) {
+        return resource.id() < termOffset;
     }
 
     private static void keepIf(boolean belongs, Set<Key> keys, Key key) {

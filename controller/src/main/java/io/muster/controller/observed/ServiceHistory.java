@@ -26,7 +26,7 @@ public final class ServiceHistory {
     private final Map<Kind, Long> sinceMs = new EnumMap<>(Kind.class);
 
     synchronized void add(ServiceSets sets, long nowMs) {
-        notServed.addLast(RoaringBitmap.or(sets.unserved, sets.unknown));
+        notServed.addLast(RoaringBitmap.andNot(RoaringBitmap.or(sets.unserved, sets.unknown), sets.waiting));
         if (notServed.size() > SAMPLES) {
             notServed.removeFirst();
         }

@@ -26,7 +26,7 @@ public final class ServiceSets {
     final RoaringBitmap notServing = new RoaringBitmap();
 
     /** The unserved partitions whose hand-over waits for a running owner. */
-    private final RoaringBitmap waiting = new RoaringBitmap();
+    final RoaringBitmap waiting = new RoaringBitmap();
 
     final RoaringBitmap failing = new RoaringBitmap();
     final RoaringBitmap stuck = new RoaringBitmap();

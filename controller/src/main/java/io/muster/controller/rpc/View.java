@@ -89,6 +89,10 @@ public final class View {
             info.setPlannedPartitions(resource.planned());
         }
         info.addAllCandidates(Candidacies.of(image, resource));
+        image.partition(resource.id(), 0)
+                .map(PartitionState::leader)
+                .filter(info.getCandidatesList()::contains)
+                .ifPresent(info::setElected);
         if (resource.isOptional() && Dormancy.isDormant(image, image.partitionAt(resource.slotOf(0)))) {
             info.setDormant(true);
         }

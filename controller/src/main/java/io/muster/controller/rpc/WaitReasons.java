@@ -7,6 +7,7 @@ import io.muster.controller.placement.rules.PlacementRules;
 import io.muster.controller.placement.rules.Question;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.broker.Broker;
 import io.muster.rpc.v1.PartitionInfo;
 import io.muster.rpc.v1.WaitsFor;
 import java.util.Arrays;
@@ -20,7 +21,10 @@ final class WaitReasons {
             return;
         }
         if (state.isHandingOver()) {
-            info.setWaitsFor(WaitsFor.RELEASE_OF_OWNER).addWaitsForBrokers(state.releasing());
+            boolean isFenced =
+                    image.broker(state.releasing()).filter(Broker::isLive).isEmpty();
+            info.setWaitsFor(isFenced ? WaitsFor.END_OF_LEASE : WaitsFor.RELEASE_OF_OWNER)
+                    .addWaitsForBrokers(state.releasing());
         } else if (state.resource().isPaused()) {
             info.setWaitsFor(state.resource().isShrinking() ? WaitsFor.DELETION : WaitsFor.RESUMPTION);
         } else if (image.isParked(state.slot())) {

@@ -17,7 +17,7 @@ class CommandNamesTest {
             change-operation change-ready-sets clear-checkpoints continue-hand-overs correct-replicas
             create-resource delete-resource delete-unused-names elect-by-position elect-leader end-hold enter-election fence-broker
             finalize-level forget-brokers free-broker-id grant-leaderless grant-overdue grow-resource lease-over
-            leave-elections lift-hold migrate-operator-fences move-leader note-voters pause-balance raise-level
+            leave-elections lift-hold migrate-operator-fences move-leader note-jobs note-voters pause-balance raise-level
             reassign-partition record-inventory record-timing register-broker release-partition
             report-leads report-loads report-lost-replicas report-ready report-released report-written
             retry-drops save-checkpoints set-checkpoint set-cordon set-fence set-policy set-revocation set-settings

@@ -81,8 +81,7 @@ class ExplanationTest {
     void aPreferredLeaderThatIsAwayIsNamed() {
         int p = ledByFirst();
         decider.fence(1, CauseKind.SESSION_TIMEOUT);
-        assertThat(of(p).reply().getLeaderReason())
-                .contains("broker 1 is the preferred leader: broker 1 is FENCED (no heartbeat for 3000 ms)");
+        assertThat(of(p).reply().getLeaderReason()).contains("broker 1 is the preferred leader: broker 1 is FENCED.");
         List<String> reasons = BrokerExplanation.reasons(decider.image(), decider.broker(1), decider.context());
         assertThat(reasons).first().isEqualTo("It is FENCED, so it leads nothing: no heartbeat for 3000 ms.");
     }

@@ -79,7 +79,7 @@ class LivenessRulesTest {
 
         rig.pass(500);
         assertThat(rig.brokerState(2).isFenced()).isTrue();
-        assertThat(rig.brokerState(2).reason()).containsIgnoringCase("no heartbeat for 3000 ms");
+        assertThat(rig.brokerState(2).reason()).containsIgnoringCase("no heartbeat for 3 s");
     }
 
     @Test

@@ -104,7 +104,8 @@ class NewPlacementTest {
                         false,
                         FailurePolicy.getDefaultInstance(),
                         Affinity.FREE,
-                        Map.of()));
+                        Map.of()),
+                false);
         return NewPlacement.place(MetadataImage.EMPTY, resource, 0, brokers, all(brokers));
     }
 

@@ -47,11 +47,11 @@ class WaitReasonsTest {
     }
 
     @Test
-    void workThatIsHandedOverNamesWhoHasToLetGo() {
+    void theWorkOfAFencedBrokerWaitsForItsLease() {
         create(StateKind.STATE_NONE);
         int owner = only().getLeader();
         decider.fence(owner, CauseKind.OPERATOR);
-        assertThat(only().getWaitsFor()).isEqualTo(WaitsFor.RELEASE_OF_OWNER);
+        assertThat(only().getWaitsFor()).isEqualTo(WaitsFor.END_OF_LEASE);
         assertThat(only().getWaitsForBrokersList()).containsExactly(owner);
     }
 

@@ -21,6 +21,8 @@ public final class SafeLogger {
     /** When a failure was last reported on stderr, milliseconds since 1970. */
     private static final AtomicLong SAID_MS = new AtomicLong();
 
+    private static final ScopedValue<Boolean> IS_QUIET = ScopedValue.newInstance();
+
     private final @Nullable Logger logger;
 
     SafeLogger(@Nullable Logger logger) {
@@ -35,6 +37,11 @@ public final class SafeLogger {
             told(e);
             return new SafeLogger(null);
         }
+    }
+
+    /** Runs simulated nodes, whose faults are intended. What they log on this thread is written at DEBUG. */
+    public static void quietly(Runnable nodes) {
+        ScopedValue.where(IS_QUIET, true).run(nodes);
     }
 
     public void debug(String format, @Nullable Object... arguments) {
@@ -63,8 +70,9 @@ public final class SafeLogger {
             return;
         }
         try {
-            if (isEnabled(to, level)) {
-                write(to, level, format, arguments);
+            Level written = IS_QUIET.isBound() ? Level.DEBUG : level;
+            if (isEnabled(to, written)) {
+                write(to, written, format, arguments);
             }
         } catch (RuntimeException | LinkageError | StackOverflowError e) {
             told(e);

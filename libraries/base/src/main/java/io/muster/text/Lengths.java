@@ -7,9 +7,13 @@ import java.util.Locale;
 public final class Lengths {
     private Lengths() {}
 
-    /** "2 s", or "1500 ms" if it is not a whole number of seconds. */
+    /** "2 s", "1500 ms" or "89.3 s". */
     public static String words(Duration time) {
-        return time.toMillis() % 1000 == 0 ? time.toSeconds() + " s" : time.toMillis() + " ms";
+        long ms = time.toMillis();
+        if (ms % 1000 == 0) {
+            return time.toSeconds() + " s";
+        }
+        return ms < 10_000 ? ms + " ms" : String.format(Locale.ROOT, "%.1f s", ms / 1000.0);
     }
 
     /** "24h", "1m30s" or "0.25s". */

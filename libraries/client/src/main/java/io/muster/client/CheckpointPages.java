@@ -17,7 +17,7 @@ final class CheckpointPages {
                     .setAfter(page.getCheckpoints(page.getCheckpointsCount() - 1).toBuilder()
                             .clearValue())
                     .build());
-            all.addAllCheckpoints(page.getCheckpointsList());
+            all.addAllCheckpoints(page.getCheckpointsList()).setStale(all.getStale() || page.getStale());
         }
         return all.build();
     }

@@ -4,9 +4,11 @@ import io.muster.client.locate.KnownCluster;
 import io.muster.client.locate.VoterView;
 import io.muster.client.transport.Channels;
 import io.muster.error.MusterException;
+import io.muster.rpc.v1.NodeStatus;
 import io.muster.rpc.v1.ResourceInfo;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /** What a node needs of {@link MusterAdmin} beyond the public API. Not for applications: it can change in any release. Stateless. */
@@ -16,6 +18,11 @@ public final class InternalAdmin {
     /** A client on the node's own channels, which follows the node's view of the voters, its certificate checks and its revocations. */
     public static MusterAdmin connect(String clusterId, VoterView voters, Duration timeout, Channels channels) {
         return new MusterAdmin(KnownCluster.ofNode(clusterId, voters, channels), channels, timeout);
+    }
+
+    /** One node of {@link MusterAdmin#listNodes}, without what follows from the others. */
+    public static CompletionStage<NodeStatus> inspectNode(MusterAdmin admin, String listener) {
+        return admin.inspectNode(listener);
     }
 
     /**

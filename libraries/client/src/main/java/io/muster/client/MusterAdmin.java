@@ -63,6 +63,7 @@ import io.muster.rpc.v1.ListSettingsRequest;
 import io.muster.rpc.v1.MovePartitionRequest;
 import io.muster.rpc.v1.NodeDump;
 import io.muster.rpc.v1.NodeList;
+import io.muster.rpc.v1.NodeStatus;
 import io.muster.rpc.v1.OperationReply;
 import io.muster.rpc.v1.PauseBalanceRequest;
 import io.muster.rpc.v1.ReadHistoryReply;
@@ -322,7 +323,7 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
 
     /**
      * The checkpoints of one resource or of all. A long list is read in pages; it has the offset of the first one, and later ones may be newer.
-     * Unless the request is strict, a deposed controller may answer with stale values.
+     * Unless the request is strict, a deposed controller may answer with stale values. It marks them after three heartbeat intervals.
      *
      * @since 0.4.0
      */
@@ -531,6 +532,10 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
      */
     public CompletionStage<NodeList> listNodes() {
         return calls.run(survey::inspectAll);
+    }
+
+    CompletionStage<NodeStatus> inspectNode(String listener) {
+        return calls.run(() -> survey.inspectOne(listener));
     }
 
     /** The settings, metrics and threads of the node with this gRPC listener, "host:port". With TLS, for operators only. */

@@ -79,8 +79,8 @@ record Plan(ForecastReply forecast) {
         if (!differences.isEmpty()) {
             throw refused(
                     ErrorCode.FAILED_PRECONDITION,
-                    "the cluster has changed since it was made, and now " + String.join(", and ", differences)
-                            + "; make a new plan with '--dry-run -o json'");
+                    "it was edited, or the cluster has changed since it was made: now "
+                            + String.join(", and ", differences) + "; make a new plan with '--dry-run -o json'");
         }
     }
 

@@ -195,6 +195,14 @@ final class ImageEditor {
                 resourcePolicy(
                         known(record.getResourcePolicy().getResourceId()),
                         ResourcePolicy.of(record.getResourcePolicy()));
+            case JOBS -> {
+                record.getJobs()
+                        .getResourceIdsList()
+                        .forEach(id -> put(known(id).withJobs(true)));
+                record.getJobs()
+                        .getFormerResourceIdsList()
+                        .forEach(id -> put(known(id).withJobs(false)));
+            }
             case RESOURCE_REMOVED -> resourceRemoved(record.getResourceRemoved());
             case PARTITION_CHANGES -> partitionChanges(record.getPartitionChanges(), offset);
             case REQUEST -> request(record.getRequest(), offset);
@@ -364,7 +372,8 @@ final class ImageEditor {
                         record.getPaused(),
                         record.getFailures(),
                         new Affinity(record.getColocatedWith(), record.getApartFrom()),
-                        record.getPropertiesMap()));
+                        record.getPropertiesMap()),
+                record.getHasJobs());
         put(resource);
         return resource;
     }

@@ -106,6 +106,7 @@ public final class ImageWriter {
                 .setProofOfDeath(resource.policy().proofOfDeath())
                 .setWeight(resource.policy().weight())
                 .setPaused(resource.isPaused())
+                .setHasJobs(resource.hasJobs())
                 .setFailures(resource.policy().failures())
                 .setColocatedWith(resource.affinity().colocatedWith())
                 .setApartFrom(resource.affinity().apartFrom())

@@ -18,12 +18,21 @@ enum DownStep {
             if (record.getBroker().getEntryOffsetsCount() > 0) {
                 record.getBrokerBuilder().clearEntryOffsets();
             }
+            if (record.getResource().getHasJobs()) {
+                record.getResourceBuilder().clearHasJobs();
+            }
+            if (record.hasJobs()) {
+                record.clear();
+            }
         }
 
         @Override
         void chunk(SnapshotChunk.Builder chunk) {
             if (chunk.getBroker().getEntryOffsetsCount() > 0) {
                 chunk.getBrokerBuilder().clearEntryOffsets();
+            }
+            if (chunk.getResource().getHasJobs()) {
+                chunk.getResourceBuilder().clearHasJobs();
             }
         }
     };

@@ -12,7 +12,8 @@ public enum Feature {
     TRUSTED_PROOF_OF_DEATH(9, "a leased resource can move at once on proof of death (--proof-of-death always)"),
     JOB_RECORDS(9, "a periodic job saves its next run, its time zone and the outcome of its last run"),
     CANDIDACY(9, "a running member can enter and leave an election (Muster.enter)"),
-    ELECTION_QUEUE(10, "the candidate that has waited longest wins an election");
+    ELECTION_QUEUE(10, "the candidate that has waited longest wins an election"),
+    KNOWN_JOBS(10, "a new controller lists a periodic job that has no checkpoint and no owner");
 
     private final int level;
     private final String meaning;

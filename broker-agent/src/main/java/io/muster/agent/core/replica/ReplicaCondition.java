@@ -46,7 +46,9 @@ public record ReplicaCondition(State state, String error, boolean lacksCopy) {
             return shared(State.FAILING, attempts.lastFailure(), lacksCopy);
         }
         if (isReleasing) {
-            return shared(State.RELEASING, "", lacksCopy);
+            String cause =
+                    replica.isReleasing() ? "" : "its broker has given it up, and the controller has not recorded that";
+            return shared(State.RELEASING, cause, lacksCopy);
         }
         String reason = attempts.isWaiting() ? attempts.waitReason() : "";
         if (!replica.isPrepared()) {

@@ -10,6 +10,7 @@ import io.muster.agent.core.replica.LocalReplica;
 import io.muster.agent.core.rollout.FailingJobs;
 import io.muster.agent.core.rollout.FailureRecords;
 import io.muster.agent.core.rollout.RolloutGate;
+import io.muster.client.status.RenewalGap;
 import io.muster.rpc.v1.BrokerVitals;
 import io.muster.rpc.v1.ControllerFailures;
 import io.muster.rpc.v1.RolloutEvidence;
@@ -31,7 +32,7 @@ public final class VitalsReport {
     private static final int EVENTS_MAX = 1_000;
 
     private final Deque<Long> lapsesNs = new ArrayDeque<>();
-    private final Deque<Gap> gaps = new ArrayDeque<>();
+    private final RenewalGaps gaps = new RenewalGaps();
     private final Deque<Long> overlapsNs = new ArrayDeque<>();
     private final Deque<Long> giveUpsNs = new ArrayDeque<>();
     private final FailingJobs jobs;
@@ -45,8 +46,6 @@ public final class VitalsReport {
     private volatile String configProblem = "";
     private volatile BrokerVitals space = BrokerVitals.getDefaultInstance();
     private @Nullable BrokerVitals sent;
-
-    private record Gap(long lengthMs, long endedNs) {}
 
     /** @param replicas the live table */
     public VitalsReport(
@@ -79,15 +78,10 @@ public final class VitalsReport {
         lapsed(nowNs);
     }
 
-    /** A lease is in use again after a lapse. Only the gaps that no later one exceeds are kept, so the first is the longest. */
-    public void gapEnded(long lengthMs, long nowNs) {
-        gaps.removeIf(gap -> gap.lengthMs() <= lengthMs);
-        gaps.addLast(new Gap(lengthMs, nowNs));
-    }
-
-    private long longestGapMs(long nowNs) {
-        gaps.removeIf(gap -> nowNs - gap.endedNs() > LAPSE_WINDOW_NS);
-        return gaps.isEmpty() ? 0 : gaps.getFirst().lengthMs();
+    /** A lease is in use again after a lapse. */
+    public RenewalGap gapEnded(long lengthMs, long nowNs) {
+        gaps.add(lengthMs, nowNs);
+        return new RenewalGap(lengthMs, gaps.recurringMs(nowNs));
     }
 
     public void overlapped(long nowNs) {
@@ -135,7 +129,8 @@ public final class VitalsReport {
     public void fill(StatusUpdate.Builder update, long nowNs) {
         BrokerVitals vitals = jobs.addTo(space.toBuilder())
                 .setRecentLapses(countSince(lapsesNs, nowNs - LAPSE_WINDOW_NS))
-                .setLongestRenewalGapMs(longestGapMs(nowNs))
+                .setLongestRenewalGapMs(gaps.longestMsSince(nowNs - LAPSE_WINDOW_NS))
+                .setRecurringRenewalGapMs(gaps.recurringMs(nowNs))
                 .setRecentOverlaps(countSince(overlapsNs, nowNs - OVERLAP_WINDOW_NS))
                 .setRecentGiveUps(countSince(giveUpsNs, nowNs - GIVE_UP_WINDOW_NS))
                 .addAllNeverServed(failures.report(nowNs))

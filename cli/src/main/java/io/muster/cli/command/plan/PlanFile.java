@@ -1,6 +1,5 @@
 package io.muster.cli.command.plan;
 
-import com.google.common.base.Throwables;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import com.google.protobuf.util.JsonFormat;
@@ -14,6 +13,8 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 
 /** A plan that was saved as JSON. Stateless. */
 final class PlanFile {
@@ -23,6 +24,7 @@ final class PlanFile {
     private static final int CAUSE_CHARS_MAX = 200;
 
     private static final String STDIN = "-";
+    private static final Pattern POSITION = Pattern.compile(" at line \\d+ column \\d+");
 
     private PlanFile() {}
 
@@ -52,7 +54,14 @@ final class PlanFile {
         } catch (IOException e) {
             throw noPlan(source, e);
         } catch (JsonParseException e) {
-            throw noPlan(source, Throwables.getRootCause(e));
+            // The rest of Gson's message is advice for programmers.
+            throw refused(source + " contains no plan (invalid JSON"
+                    + POSITION.matcher(String.valueOf(e.getMessage()))
+                            .results()
+                            .map(MatchResult::group)
+                            .findFirst()
+                            .orElse("")
+                    + ")");
         }
         return plan.build();
     }

@@ -8,6 +8,7 @@ import io.muster.cli.command.PartitionName;
 import io.muster.cli.command.ReadCommand;
 import io.muster.cli.output.Table;
 import io.muster.cli.output.Times;
+import io.muster.client.Answers;
 import io.muster.client.MusterAdmin;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
@@ -41,16 +42,27 @@ public final class CheckpointsCommand extends GroupCommand {
                         "Show the values: as text if they are one line of UTF-8, otherwise as Base64. JSON always has Base64.")
         private boolean withValues;
 
+        /** A strict read appends to the log, so a watch makes none. */
         @Override
         protected CompletionStage<ListCheckpointsReply> ask(MusterAdmin admin) {
-            return admin.listCheckpoints(ListCheckpointsRequest.newBuilder()
-                    .setResource(resource)
-                    .setWithValues(withValues)
-                    .build());
+            return admin.listCheckpoints(request().build());
+        }
+
+        @Override
+        protected ListCheckpointsReply answer(MusterAdmin admin) {
+            return Answers.await(admin.listCheckpoints(request().setStrict(true).build()));
+        }
+
+        private ListCheckpointsRequest.Builder request() {
+            return ListCheckpointsRequest.newBuilder().setResource(resource).setWithValues(withValues);
         }
 
         @Override
         protected void print(ListCheckpointsReply reply, PrintWriter out) {
+            if (reply.getStale()) {
+                out.println(
+                        "STALE: no majority of the voters confirms this controller, so there may be newer checkpoints.");
+            }
             long nowMs = System.currentTimeMillis();
             Table<CheckpointInfo> table = new Table<CheckpointInfo>()
                     .text("PARTITION", info -> info.getResource() + "/" + info.getPartition())

@@ -52,9 +52,13 @@ public final class JobsCommand extends GroupCommand {
                     .text("SCHEDULE", job -> schedule(job.getState()))
                     .number("NODE", job -> job.getOwner() < 0 ? "" : job.getOwner())
                     .text("STATE", job -> activity(job, nowMs))
-                    .text("LAST RUN", job -> time(job.getState().getLastStartMs()))
+                    .text(
+                            "LAST RUN",
+                            job -> job.getIsLastRunLost()
+                                    ? "unknown"
+                                    : time(job.getState().getLastStartMs()))
                     .number("DURATION", job -> duration(job.getState()))
-                    .text("OUTCOME", job -> outcome(job.getState()))
+                    .text("OUTCOME", job -> job.getIsLastRunLost() ? "unknown" : outcome(job.getState()))
                     .text("NEXT RUN", job -> next(job))
                     .wide("LAST SUCCESS", job -> time(job.getState().getLastSuccessMs()))
                     .wide("FAILURES", job -> job.getState().getFailures())
@@ -95,7 +99,9 @@ public final class JobsCommand extends GroupCommand {
             if (state.getEnded()) {
                 return "never";
             }
-            return state.getNextRunMs() <= state.getRunningSinceMs() ? "" : time(state.getNextRunMs());
+            return state.getNextRunMs() <= state.getRunningSinceMs()
+                    ? ""
+                    : time(state.getNextRunMs()) + (state.getIsDueOnMove() ? ", or when it moves" : "");
         }
 
         private static String time(long ms) {

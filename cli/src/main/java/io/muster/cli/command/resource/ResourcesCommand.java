@@ -308,7 +308,9 @@ public final class ResourcesCommand extends GroupCommand {
             if (r.getCandidatesCount() > 0) {
                 facts.add(
                         "Candidates",
-                        r.getCandidatesList().stream().map(String::valueOf).collect(Collectors.joining(", ")));
+                        r.getCandidatesList().stream()
+                                .map(id -> id + (r.hasElected() && id == r.getElected() ? " (owner)" : ""))
+                                .collect(Collectors.joining(", ")));
             }
             FailureArguments.show(r, facts);
             if (r.getFailures().getReplicated()) {

@@ -68,6 +68,9 @@ public final class TopCommand extends ReadCommand<StatusReport> {
     protected void print(StatusReport report, PrintWriter out) {
         HealthCommand.printSummary(report, out);
         report.getFindingsList().forEach(finding -> out.println("  " + OneLine.of(finding.getSentence())));
+        if (!report.getPending().isEmpty()) {
+            out.println("  " + report.getPending());
+        }
         out.println();
         if (report.getStale()) {
             NodesCommand.table().print(out, report.getNodesList());

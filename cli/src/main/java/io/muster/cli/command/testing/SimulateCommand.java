@@ -6,7 +6,7 @@ import io.muster.cli.command.Signals;
 import io.muster.cli.output.ExitCodes;
 import io.muster.cli.output.Json;
 import io.muster.cli.output.OutputOption;
-import io.muster.testkit.invariant.FailureClass;
+import io.muster.testkit.invariant.Exemption;
 import io.muster.testkit.sim.rounds.PairCoverage;
 import io.muster.testkit.sim.rounds.Simulate;
 import io.muster.testkit.sim.rounds.SimulationFailed;
@@ -156,13 +156,13 @@ public final class SimulateCommand implements Callable<Integer> {
             JsonObject failure = new JsonObject();
             failure.addProperty("seed", failed.seed());
             failure.addProperty("what", failed.what());
-            failure.addProperty("class", failed.failureClass().label());
             failure.addProperty("replay", failed.replayCommand());
             failures.add(failure);
         }
-        JsonObject byClass = new JsonObject();
-        for (FailureClass failureClass : FailureClass.values()) {
-            byClass.addProperty(failureClass.label(), summary.failureCount(failureClass));
+        JsonObject exemptions = new JsonObject();
+        for (Exemption exemption : Exemption.values()) {
+            exemptions.addProperty(
+                    exemption.label().replace(' ', '_'), summary.exemptions().getOrDefault(exemption, 0L));
         }
         JsonObject json = new JsonObject();
         json.addProperty("seeds", summary.seeds());
@@ -174,7 +174,7 @@ public final class SimulateCommand implements Callable<Integer> {
         json.add("faults", faults);
         json.add("data", data);
         json.add("failures", failures);
-        json.add("failuresByClass", byClass);
+        json.add("exemptions", exemptions);
         json.add("pairs", toJson(summary.pairs()));
         return json;
     }

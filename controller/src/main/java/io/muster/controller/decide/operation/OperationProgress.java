@@ -1,5 +1,6 @@
 package io.muster.controller.decide.operation;
 
+import com.google.common.collect.Streams;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.handover.PartitionTransitions;
@@ -8,6 +9,7 @@ import io.muster.controller.decide.need.Reasons;
 import io.muster.controller.placement.election.Elections;
 import io.muster.controller.placement.rules.Blocker;
 import io.muster.controller.placement.rules.BrokerIndex;
+import io.muster.controller.placement.rules.RecentFailures;
 import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.OperationRecord;
 import io.muster.log.v1.OperationState;
@@ -21,6 +23,9 @@ import java.util.function.BiPredicate;
 
 /** An operation's progress, computed from the image. Stateless. */
 public final class OperationProgress {
+    /** Every hand-over has a release, and most end sooner. */
+    private static final long AWAITED_AFTER_MS = 2_000;
+
     private OperationProgress() {}
 
     /**
@@ -94,12 +99,48 @@ public final class OperationProgress {
         long tookMs = clockMs - operation.getStartedClockMs();
         long leftMs = operation.getKind() == OperationKind.MAINTENANCE
                 ? Math.max(0, operation.getUntilClockMs() - clockMs)
-                : done == 0 ? -1 : tookMs * left / done;
+                : done > 0 && hasSteadyPace(image, operation, context) ? tookMs * left / done : -1;
         return info.setDone(done)
                 .setLeftMs(operation.getState() == OperationState.PAUSED ? -1 : leftMs)
                 .setStaying(staying(image, operation, context))
                 .setWaitsFor(waitsFor(image, operation, context, left))
                 .build();
+    }
+
+    /** The pace so far says nothing about the last steps, about blocked ones, or about the work of an owner. */
+    private static boolean hasSteadyPace(MetadataImage image, OperationRecord operation, DecisionContext context) {
+        return awaitedWork(image, operation, context).isEmpty()
+                && operation.getBrokersList().stream()
+                        .anyMatch(id -> image.partitionsOn(id)
+                                .filter(state ->
+                                        !Blocker.isAdvancing(image, state) && isToMove(image, operation, state, id))
+                                .limit(1)
+                                .anyMatch(state -> isQueued(image, context, state)));
+    }
+
+    private static boolean isQueued(MetadataImage image, DecisionContext context, PartitionState state) {
+        Reasons reasons = new Reasons(image, context, state);
+        Need need = reasons.needs().first(state);
+        return Blocker.of(image, state) == Blocker.NONE
+                && (need == null
+                        ? new PartitionTransitions(image, context).elections().hasSuccessor(state)
+                        : switch (reasons.of(need).waitsFor()) {
+                            case NOTHING, MOVE_LIMIT -> true;
+                            default -> false;
+                        });
+    }
+
+    /** A partition whose hand-over waits for the application on one of the operation's brokers. */
+    private static Optional<PartitionState> awaitedWork(
+            MetadataImage image, OperationRecord operation, DecisionContext context) {
+        RecentFailures failures = context.evidence().recentFailures();
+        return operation.getBrokersList().stream()
+                .filter(id -> Blocker.runs(image, id) && context.evidence().isResponding(id))
+                .flatMap(id -> Streams.stream(image.work(id).releasing()))
+                .map(image::partitionAt)
+                .filter(state -> failures.busy().contains(state.slot())
+                        || context.evidence().releasingMs(state) >= AWAITED_AFTER_MS)
+                .findFirst();
     }
 
     /** Partitions that a broker goes on leading because nobody else can, or the replicas that a leaving broker cannot give away. */
@@ -158,6 +199,11 @@ public final class OperationProgress {
         if (successor.isPresent()) {
             return "Waiting for broker " + successor.get().id() + ", the replacement, which is "
                     + successor.get().state();
+        }
+        Optional<PartitionState> awaited = awaitedWork(image, operation, context);
+        if (awaited.isPresent()) {
+            return "Waiting for " + awaited.get().name() + ": a guarded action or a callback on broker "
+                    + awaited.get().releasing() + " has not ended";
         }
         int moving = count(image, operation, (state, id) -> Blocker.isAdvancing(image, state));
         return operation.getBrokersList().stream()

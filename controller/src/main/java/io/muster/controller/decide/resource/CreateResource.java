@@ -154,7 +154,8 @@ public record CreateResource(CreateResourceRequest request) implements AdminComm
                         new Affinity(
                                 AffinityChecks.id(image, request.getColocateWith()),
                                 AffinityChecks.id(image, request.getApartFrom())),
-                        request.getPropertiesMap()));
+                        request.getPropertiesMap()),
+                false);
     }
 
     private static Record record(Resource resource, ResourceSizeRecord first) {

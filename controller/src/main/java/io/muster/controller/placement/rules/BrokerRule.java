@@ -74,9 +74,7 @@ enum BrokerRule implements PlacementRule {
             if (standing.isLive()) {
                 return "is unfenced";
             }
-            return broker.isUnfenced()
-                    ? "is about to be fenced"
-                    : "is " + broker.state() + " (" + broker.reason() + ")";
+            return broker.isUnfenced() ? "is about to be fenced" : "is " + broker.state();
         }
     },
 

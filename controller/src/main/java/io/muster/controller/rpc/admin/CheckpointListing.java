@@ -15,7 +15,7 @@ import java.util.PrimitiveIterator;
 final class CheckpointListing {
     private CheckpointListing() {}
 
-    static ListCheckpointsReply page(MetadataImage image, ListCheckpointsRequest request) {
+    static ListCheckpointsReply.Builder page(MetadataImage image, ListCheckpointsRequest request) {
         ListCheckpointsReply.Builder page = ListCheckpointsReply.newBuilder().setOffset(image.nextOffset());
         Iterable<Resource> resources = request.getResource().isEmpty()
                 ? image.resources()
@@ -33,14 +33,14 @@ final class CheckpointListing {
                     .iterator();
             while (partitions.hasNext()) {
                 if (bytes >= RpcLimits.RESOURCE_PAGE_BYTES || page.getCheckpointsCount() == pageSize) {
-                    return page.setHasMore(true).build();
+                    return page.setHasMore(true);
                 }
                 CheckpointInfo info = info(image, resource, partitions.nextInt(), request.getWithValues());
                 page.addCheckpoints(info);
                 bytes += info.getSerializedSize();
             }
         }
-        return page.build();
+        return page;
     }
 
     /** The partition must have a checkpoint. */

@@ -21,6 +21,7 @@ import io.muster.rpc.v1.ListJobsRequest;
 import io.muster.rpc.v1.RunJobRequest;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -41,14 +42,16 @@ record JobHandler(ControllerRuntime controller, AdminReads reads, AdminChanges c
                 ? image.resources()
                 : List.of(KnownResources.resource(image, request.getResource()));
         long skip = Integer.toUnsignedLong(request.getSkip());
+        String part = request.getNameContains().toLowerCase(Locale.ROOT);
         long bytes = 0;
         for (Resource resource : resources) {
             int order = resource.name().compareTo(request.getAfter().getResource());
-            if (order < 0) {
+            if (order < 0 || !resource.name().toLowerCase(Locale.ROOT).contains(part)) {
                 continue;
             }
             Iterator<PartitionState> matches = jobs.of(
                             resource, order > 0 ? -1 : request.getAfter().getPartition())
+                    .filter(state -> !request.hasPartition() || state.partition() == request.getPartition())
                     .filter(state -> !request.getFailing() || jobs.isFailing(state))
                     .iterator();
             while (matches.hasNext()) {

@@ -108,7 +108,13 @@ final class ResourceQueries {
     }
 
     void listCheckpoints(ListCheckpointsRequest request, StreamObserver<ListCheckpointsReply> reply) {
-        reads.read(request.getStrict(), reply, image -> CheckpointListing.page(image, request));
+        reads.read(
+                request.getStrict(),
+                reply,
+                image -> CheckpointListing.page(image, request)
+                        .setStale(!request.getStrict()
+                                && controller.confirmationAgeMs().isEmpty())
+                        .build());
     }
 
     void explainPartition(ExplainPartitionRequest request, StreamObserver<ExplainPartitionReply> reply) {
@@ -121,7 +127,10 @@ final class ResourceQueries {
                     .setOldestActionMs(observation.oldestActionMs(state))
                     .setPartition(View.partition(observation, state));
             if (state.leader() != PartitionState.NONE) {
-                summary.recentChange(state.leaderEpoch()).ifPresent(explained::setGrant);
+                summary.recentGrant(state).ifPresent(explained::setGrant);
+            }
+            if (observation.jobs().isJob(state)) {
+                explained.setJob(observation.jobs().describe(state));
             }
             if (image.checkpoints().at(state.slot()).isPresent()) {
                 explained.setCheckpoint(CheckpointListing.info(image, state.resource(), state.partition(), false));

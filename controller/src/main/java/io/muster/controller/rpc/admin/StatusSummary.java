@@ -102,8 +102,8 @@ public final class StatusSummary implements LogListener {
         return changes.read(request, image.nextOffset());
     }
 
-    synchronized Optional<HistoryChange> recentChange(long offset) {
-        return changes.at(offset);
+    synchronized Optional<HistoryChange> recentGrant(PartitionState state) {
+        return changes.grantOf(state);
     }
 
     /** The reply to {@code DescribeStatus}. */

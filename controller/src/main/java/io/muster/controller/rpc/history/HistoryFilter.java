@@ -18,24 +18,30 @@ import io.muster.rpc.v1.HistoryChange;
 import io.muster.rpc.v1.ReadHistoryRequest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Tells which batches a request asks for, and in words what each did to the broker, partition or resource asked for. Stateless. */
+/** Tells which batches a request asks for, and in words what each did to the broker, partition or resource asked for. Not thread-safe. */
 final class HistoryFilter {
     private final ReadHistoryRequest wanted;
     private final Predicate<String> isActor;
+    private final Orders orders = new Orders();
 
     HistoryFilter(ReadHistoryRequest wanted) {
         this.wanted = wanted;
-        this.isActor = wanted.getActor().isEmpty() ? actor -> true : wanted.getActor()::equals;
+        String part = wanted.getActorContains().toLowerCase(Locale.ROOT);
+        this.isActor =
+                actor -> (wanted.getActor().isEmpty() || wanted.getActor().equals(actor))
+                        && actor.toLowerCase(Locale.ROOT).contains(part);
     }
 
-    /** The batch as a reply; empty if it is not asked for. */
+    /** The batch as a reply; empty if it is not asked for. Batches must come in order. */
     Optional<HistoryChange> match(Applied applied) {
+        orders.follow(applied);
         if (!accepts(change(applied, List.of()))) {
             return Optional.empty();
         }
@@ -47,8 +53,15 @@ final class HistoryFilter {
         }
         HistoryChange.Builder change = change(applied, effects).toBuilder();
         if (wanted.hasPartition()) {
-            change.setChangesLeader(applied.delta().partitions().stream().anyMatch(this::changesWantedLeader));
-        } else if (NamedPartitions.names(applied)) {
+            Optional<PartitionChange> ofLeader = applied.delta().partitions().stream()
+                    .filter(this::changesWantedLeader)
+                    .findFirst();
+            HistoryChange found = change.setChangesLeader(ofLeader.isPresent()).build();
+            return Optional.of(ofLeader.flatMap(each -> orders.of(applied, each))
+                    .map(order -> Orders.asCause(found, order))
+                    .orElse(found));
+        }
+        if (NamedPartitions.names(applied)) {
             change.addAllEffects(NamedPartitions.of(applied, this::isWanted));
         } else if (wanted.hasBroker() || !wanted.getResource().isEmpty()) {
             change.addAllNewLeaders(NewLeaders.of(applied, this::isWantedTransfer));

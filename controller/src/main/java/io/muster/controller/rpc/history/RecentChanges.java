@@ -4,6 +4,8 @@ import io.muster.controller.decide.Causes;
 import io.muster.log.v1.CauseKind;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.ImageDelta.BrokerChange;
+import io.muster.metadata.image.ImageDelta.PartitionChange;
+import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.rpc.v1.ClusterStatus;
 import io.muster.rpc.v1.HistoryChange;
@@ -14,8 +16,11 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.roaringbitmap.RoaringBitmap;
 
 /** The newest changes, in memory: the history on the disk costs a replay of the log for each reading. Not thread-safe. */
 public final class RecentChanges {
@@ -30,12 +35,17 @@ public final class RecentChanges {
     private final Deque<HistoryChange> routine = new ArrayDeque<>();
     private final Map<Integer, HistoryChange> ofBrokers = new HashMap<>();
 
+    private final Orders orders = new Orders();
+    /** By offset and order, the slots that were granted because of it. */
+    private final NavigableMap<Long, Map<String, RoaringBitmap>> orderedGrants = new TreeMap<>();
+
     public void add(Applied applied) {
         if (applied.batch().getCause().getKind() == CauseKind.CHECKPOINT) {
             return; // steady saves would displace all other changes within minutes
         }
         HistoryChange change = HistoryFilter.change(applied, NamedPartitions.of(applied, state -> true));
         keep(all, change, KEPT);
+        keepOrderedGrants(applied);
         if (!Causes.isRoutine(change.getCause())) {
             if (!isPieceInBetween(applied)) {
                 keep(notable, change, NOTABLE_SHOWN);
@@ -50,6 +60,21 @@ public final class RecentChanges {
                 ofBrokers.put(after.id(), change);
             } else if (before != null) {
                 ofBrokers.remove(before.id());
+            }
+        }
+    }
+
+    private void keepOrderedGrants(Applied applied) {
+        orders.follow(applied);
+        orderedGrants.headMap(all.getFirst().getOffset()).clear();
+        for (PartitionChange change : applied.delta().partitions()) {
+            PartitionState after = change.after();
+            if (after != null && after.leaderEpoch() == applied.offset()) {
+                orders.of(applied, change)
+                        .ifPresent(order -> orderedGrants
+                                .computeIfAbsent(applied.offset(), _ -> new HashMap<>())
+                                .computeIfAbsent(order, _ -> new RoaringBitmap())
+                                .add(after.slot()));
             }
         }
     }
@@ -80,9 +105,17 @@ public final class RecentChanges {
                 .forEach(status::addChanges);
     }
 
-    /** Empty if that change is no longer kept. */
-    public Optional<HistoryChange> at(long offset) {
-        return all.stream().filter(change -> change.getOffset() == offset).findFirst();
+    /** The change that granted the partition to its leader; empty if it is no longer kept. */
+    public Optional<HistoryChange> grantOf(PartitionState state) {
+        Optional<String> order = orderedGrants.getOrDefault(state.leaderEpoch(), Map.of()).entrySet().stream()
+                .filter(granted -> granted.getValue().contains(state.slot()))
+                .map(Map.Entry::getKey)
+                .findFirst();
+        return all.stream()
+                .filter(change -> change.getOffset() == state.leaderEpoch())
+                .findFirst()
+                .map(grant ->
+                        order.map(sentence -> Orders.asCause(grant, sentence)).orElse(grant));
     }
 
     /** @param nextOffset of the log; counts while nothing is kept */

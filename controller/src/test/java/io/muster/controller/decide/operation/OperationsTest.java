@@ -138,6 +138,34 @@ class OperationsTest {
     }
 
     @Test
+    void aDrainWaitsForTheWorkOfAnOwnerOnlyWhileItRuns() {
+        decider.withLeaseTerms().create("orders", 80, 3);
+        long id = start(of(OperationKind.DRAIN, 4));
+        moveOneAtATime(2);
+        decider.run(new Balance(1, Decider.DELAY_MS));
+        decider.busy(decider.partitions().stream().map(PartitionState::slot).collect(Collectors.toSet()));
+        assertThat(progress(id).toString()).contains("a guarded action or a callback on broker 4 has not ended");
+        assertThat(progress(id).getLeftMs()).isNegative();
+
+        decider.fence(4, CauseKind.OPERATOR);
+
+        assertThat(decider.image().work(4).releasingCount()).isPositive();
+        assertThat(progress(id).toString()).doesNotContain("has not ended");
+    }
+
+    @Test
+    void theLastStepsHaveNoEstimate() {
+        decider.create("orders", 8, 3);
+        long id = start(of(OperationKind.DRAIN, 4));
+        moveOneAtATime(2);
+        assertThat(progress(id).getLeftMs()).isPositive();
+
+        decider.run(new Balance(100, Decider.DELAY_MS));
+
+        assertThat(progress(id).getLeftMs()).isNegative();
+    }
+
+    @Test
     void aStoredTotalWithoutLeadershipsIsExactOnceTheyHaveMoved() {
         decider.create("orders", 80, 3);
         OperationRecord stored = operation(start(of(OperationKind.DRAIN, 4))).toBuilder()

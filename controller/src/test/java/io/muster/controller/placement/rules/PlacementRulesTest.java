@@ -244,7 +244,7 @@ class PlacementRulesTest {
         decider.kill(2);
         BrokerIndex later = DecisionContext.at(0).withRules(planted).brokers(decider.image());
         assertThat(later.mayLead(1, plain)).isFalse();
-        assertThat(later.objection(Question.LEAD, 1, plain)).isEqualTo("broker 2 is FENCED (no heartbeat for 3000 ms)");
+        assertThat(later.objection(Question.LEAD, 1, plain)).isEqualTo("broker 2 is FENCED");
         later.setLive(2, true);
         assertThat(later.mayLead(1, plain)).as("this decision unfences it").isTrue();
     }

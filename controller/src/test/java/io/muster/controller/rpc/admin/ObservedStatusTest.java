@@ -17,12 +17,16 @@ import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.snapshot.SnapshotFile;
 import io.muster.rpc.v1.BrokerVitals;
 import io.muster.rpc.v1.ChangeOptions;
 import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.Finding;
 import io.muster.rpc.v1.Finding.Severity;
 import io.muster.rpc.v1.Heartbeat;
+import io.muster.rpc.v1.JobReport;
+import io.muster.rpc.v1.JobState;
+import io.muster.rpc.v1.NeverServed;
 import io.muster.rpc.v1.PartitionRefs;
 import io.muster.rpc.v1.PartitionStatus;
 import io.muster.rpc.v1.PartitionStatus.Service;
@@ -34,6 +38,8 @@ import io.muster.rpc.v1.ServiceCounts;
 import io.muster.rpc.v1.StartOperationRequest;
 import io.muster.rpc.v1.StatusReport;
 import io.muster.rpc.v1.StatusUpdate;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +50,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** From heartbeats to the health verdict. Three brokers each have a replica of six durable partitions, and lead two. */
 class ObservedStatusTest {
@@ -134,6 +141,70 @@ class ObservedStatusTest {
 
     private StatusReport health() {
         return Findings.judge(StatusReport.newBuilder().setCluster(summary.describe(rig.log.image())), null, 0);
+    }
+
+    @Test
+    void theLogKnowsOfJobsUntilTheirPartitionsAreServedWithoutOne(@TempDir Path dir) throws IOException {
+        for (int number = 0; number < 6; number++) {
+            PartitionState state = rig.log.image().partition(resourceId, number).orElseThrow();
+            send(
+                    state.leader(),
+                    StatusUpdate.newBuilder()
+                            .addJobs(JobReport.newBuilder()
+                                    .setResourceId(resourceId)
+                                    .setPartition(number)
+                                    .setLeaderEpoch(state.leaderEpoch())
+                                    .setState(JobState.newBuilder().setSchedule("every 1 min"))));
+        }
+        pass(15_000);
+        SnapshotFile.write(rig.log.image(), dir.resolve("snapshot"));
+        assertThat(SnapshotFile.read(dir.resolve("snapshot"))
+                        .resource(resourceId)
+                        .orElseThrow()
+                        .hasJobs())
+                .isTrue();
+
+        failOver();
+        assertThat(observe().jobs().isJob(first())).isTrue();
+
+        connectAll();
+        pass(12_000);
+        assertThat(rig.log.image().resource(resourceId).orElseThrow().hasJobs()).isFalse();
+        failOver();
+        assertThat(observe().jobs().isJob(first())).isFalse();
+    }
+
+    @Test
+    void aRetryThatCannotBePreparedIsNotRepeatedAtOnce() {
+        rig.ask(new CreateResource(CreateResourceRequest.newBuilder()
+                .setName("mail")
+                .setPartitions(1)
+                .setReplicas(1)
+                .build()));
+        pass(2_000);
+        long mail = rig.log.image().resource("mail").orElseThrow().id();
+        int broken = rig.log.image().partition(mail, 0).orElseThrow().leader() % 3 + 1;
+        NeverServed failed = NeverServed.newBuilder()
+                .setResourceId(mail)
+                .setResource("mail")
+                .putFailedEpochs(0, 1)
+                .setStage(NeverServed.Stage.SERVED_ELSEWHERE)
+                .setWantsRetry(true)
+                .build();
+        edits.put(
+                broken,
+                heartbeat -> heartbeat
+                        .addBecameUnready(
+                                PartitionRefs.newBuilder().setResourceId(mail).addPartitions(0))
+                        .getStatusBuilder()
+                        .setVitals(BrokerVitals.newBuilder().addNeverServed(failed)));
+
+        pass(30_000);
+
+        assertThat(rig.batches(CauseKind.BALANCE))
+                .extracting(batch -> batch.getCause().getSentence())
+                .containsExactly(
+                        "Balance: 1 replica started to move", "Balance: 1 move to broker " + broken + " cancelled");
     }
 
     @Test
@@ -361,7 +432,12 @@ class ObservedStatusTest {
     @Test
     void theLongestRenewalGapIsANoticeWithTheTimingsThatCoverIt() {
         send(1, StatusUpdate.newBuilder().setVitals(BrokerVitals.newBuilder().setLongestRenewalGapMs(2_100)));
-        send(2, StatusUpdate.newBuilder().setVitals(BrokerVitals.newBuilder().setLongestRenewalGapMs(2_730)));
+        send(
+                2,
+                StatusUpdate.newBuilder()
+                        .setVitals(BrokerVitals.newBuilder()
+                                .setLongestRenewalGapMs(2_730)
+                                .setRecurringRenewalGapMs(2_600)));
         pass(1_000);
         assertThat(health().getHealth()).isEqualTo(Severity.HEALTHY);
         assertThat(runbooks()).containsExactly("MusterLeasesLapse");
@@ -371,11 +447,16 @@ class ObservedStatusTest {
                         "'muster settings set broker.session.timeout.ms=6000'",
                         "broker.lease.ms to 4000");
 
-        send(2, StatusUpdate.newBuilder().setVitals(BrokerVitals.newBuilder().setLongestRenewalGapMs(600_000)));
+        send(
+                2,
+                StatusUpdate.newBuilder()
+                        .setVitals(BrokerVitals.newBuilder()
+                                .setLongestRenewalGapMs(600_000)
+                                .setRecurringRenewalGapMs(600_000)));
         pass(1_000);
         assertThat(health().getFindings(0).getSentence())
                 .as("an outage")
-                .contains("600000 ms")
+                .contains("600 s")
                 .doesNotContain("settings set");
     }
 

@@ -88,6 +88,11 @@ public final class NodeSurvey {
         return merged(nodes, known);
     }
 
+    /** One node, or why it gives no answer. Blocks. */
+    public NodeStatus inspectOne(String listener) {
+        return inspect(listener, InspectNodeRequest.getDefaultInstance()).status();
+    }
+
     /** The timelines of the bootstrap nodes; empty for one that does not respond. Blocks. */
     public List<Timeline> timelines() {
         return inspectBootstrap(InspectNodeRequest.newBuilder().setWithTimeline(true)).stream()

@@ -17,6 +17,7 @@ import io.muster.rpc.v1.Finding;
 import io.muster.rpc.v1.NodeStatus;
 import io.muster.rpc.v1.PartitionTrouble;
 import io.muster.rpc.v1.StatusReport;
+import io.muster.text.Lengths;
 import io.muster.text.OneLine;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -63,7 +64,7 @@ public final class Findings {
     private Findings() {}
 
     /**
-     * Adds the findings and the health to a report.
+     * Adds the findings and the health to a report. One that is already pending has an outdated status.
      *
      * @param failure why the controller gave no status; null if it did
      */
@@ -93,7 +94,9 @@ public final class Findings {
             findings.brokers(report.getCluster());
             findings.observed(report.getCluster());
             findings.voters(report.getCluster());
-            findings.unreachableFromHere(UnreachableNodes.of(report, nowMs).alive());
+            findings.unreachableFromHere(
+                    UnreachableNodes.of(report, nowMs).alive(),
+                    report.getPending().isEmpty());
             findings.found.addAll(LinkFindings.of(report.getCluster()));
             findings.commits(report.getCluster());
             findings.quota(report.getCluster());
@@ -102,8 +105,13 @@ public final class Findings {
             findings.paused(report.getCluster().getPausedDurableResourcesList());
             findings.pausedWithCheckpoints(report.getCluster().getPausedCheckpointResourcesList());
             findings.pausedByOperator(report.getCluster().getPausedResourcesList());
-            findings.dormant(report.getCluster().getDormantResourcesList());
+            findings.dormant(
+                    report.getCluster().getDormantResourcesList(),
+                    report.getCluster().getDormantPartitions());
             report.getCluster().getTroublesList().forEach(trouble -> findings.partitions(trouble, report.getCluster()));
+            if (report.getPending().isEmpty()) {
+                report.setPending(PendingProblems.of(report.getCluster()));
+            }
         }
         findings.nodes(report.getNodesList(), nowMs);
         findings.found.sort(Comparator.comparing(Finding::getSeverity).reversed());
@@ -136,7 +144,7 @@ public final class Findings {
                 nodes.stream().mapToLong(NodeStatus::getPartitionsWithoutQuorum).sum();
         String leases = leased.isEmpty()
                 ? "No broker is known to have a lease, and work that needs one stops."
-                : "Work continues under a valid lease on " + named("broker", leased) + ".";
+                : "Work continues under a valid lease on " + namedSome("broker", leased) + ".";
         return withoutQuorum == 0
                 ? leases
                 : leases + " Brokers still serve " + withoutQuorum + " token-fenced partitions without a quorum.";
@@ -251,9 +259,11 @@ public final class Findings {
         }
     }
 
-    private void unreachableFromHere(List<Integer> ids) {
-        if (!ids.isEmpty()) {
-            explained.addAll(ids);
+    private void unreachableFromHere(List<Integer> ids, boolean isStatusCurrent) {
+        explained.addAll(ids);
+        if (!ids.isEmpty() && !isStatusCurrent) {
+            add(WARNING, named("Node", ids) + " cannot be reached from here.", "muster nodes -o wide", "");
+        } else if (!ids.isEmpty()) {
             add(
                     HEALTHY,
                     named("Node", ids) + " cannot be reached from here, but the controller still hears from "
@@ -268,8 +278,8 @@ public final class Findings {
         if (cluster.getCommitWaitMs() > cluster.getSessionTimeoutMs()) {
             add(
                     WARNING,
-                    "A log entry has waited " + cluster.getCommitWaitMs()
-                            + " ms for its commit. Nothing can change or fail over until then. Check the voters' disks.",
+                    "A log entry has waited " + Lengths.words(Duration.ofMillis(cluster.getCommitWaitMs()))
+                            + " for its commit. Nothing can change or fail over until then. Check the voters' disks.",
                     "muster quorum replication",
                     "MusterCommitsSlow");
         }
@@ -324,7 +334,7 @@ public final class Findings {
         if (!resources.isEmpty()) {
             add(
                     WARNING,
-                    named("Durable resource", resources) + (resources.size() == 1 ? " is" : " are")
+                    namedSome("Durable resource", resources) + (resources.size() == 1 ? " is" : " are")
                             + " paused and not served. After a restore or a recovery, check where the data is"
                             + " (docs/backup.md), then run 'muster resources resume'.",
                     "muster partitions list --resource " + resources.get(0),
@@ -336,7 +346,7 @@ public final class Findings {
         if (!resources.isEmpty()) {
             add(
                     WARNING,
-                    named("Resource", resources) + (resources.size() == 1 ? " is" : " are")
+                    namedSome("Resource", resources) + (resources.size() == 1 ? " is" : " are")
                             + " paused and not served. A restore or a recovery rewinds checkpoints, so check them"
                             + " (docs/checkpoints.md), then run 'muster resources resume'.",
                     "muster checkpoints list " + resources.get(0),
@@ -349,7 +359,7 @@ public final class Findings {
         if (!resources.isEmpty()) {
             add(
                     HEALTHY,
-                    named("Resource", resources) + (resources.size() == 1 ? " is" : " are")
+                    namedSome("Resource", resources) + (resources.size() == 1 ? " is" : " are")
                             + " paused and not served. To end the pause, run 'muster resources resume "
                             + resources.get(0) + "'.",
                     "muster resources describe " + resources.get(0),
@@ -358,11 +368,12 @@ public final class Findings {
     }
 
     /** A release may remove a job, so this does not change the health. */
-    private void dormant(List<String> resources) {
+    private void dormant(List<String> resources, int total) {
         if (!resources.isEmpty()) {
             add(
                     HEALTHY,
-                    named("Resource", resources) + (resources.size() == 1 ? " is" : " are")
+                    named("Resource", resources, Math.max(total, resources.size()))
+                            + (resources.size() == 1 ? " is" : " are")
                             + " dormant: no running broker has the code or has entered the election. If it is no longer used, run"
                             + " 'muster resources delete " + resources.get(0) + "'.",
                     "muster resources describe " + resources.get(0),
@@ -375,7 +386,7 @@ public final class Findings {
         if (trouble.getCount() == 0) {
             return;
         }
-        String these = partitionsHave(trouble);
+        String these = partitionsHave(trouble.getCount());
         switch (trouble.getKind()) {
             case LEADERLESS ->
                 add(
@@ -483,7 +494,7 @@ public final class Findings {
         warn(
                 nodes,
                 node -> node.getSlowLookupsCount() > 0,
-                "reported slow DNS lookups of the " + named("name", slowNames) + ". Check the name servers.",
+                "reported slow DNS lookups of the " + namedSome("name", slowNames) + ". Check the name servers.",
                 "");
     }
 
@@ -499,22 +510,30 @@ public final class Findings {
 
     /** "Node 3", "Nodes 1, 2, 3, 4, 5 and 7 more". */
     static String named(String noun, List<?> ids) {
+        return named(noun, ids, ids.size());
+    }
+
+    private static String named(String noun, List<?> first, int total) {
+        return firstNames(noun, first) + (total > NAMED ? " and " + (total - NAMED) + " more" : "");
+    }
+
+    /** For a list that may have been shortened, and so has no total: "Nodes 1, 2, 3, 4, 5 and others". */
+    static String namedSome(String noun, List<?> ids) {
+        return firstNames(noun, ids) + (ids.size() > NAMED ? " and others" : "");
+    }
+
+    private static String firstNames(String noun, List<?> ids) {
         return noun
                 + (ids.size() == 1 ? " " : "s ")
-                + ids.stream().limit(NAMED).map(String::valueOf).collect(Collectors.joining(", "))
-                + (ids.size() > NAMED ? " and " + (ids.size() - NAMED) + " more" : "");
+                + ids.stream().limit(NAMED).map(String::valueOf).collect(Collectors.joining(", "));
     }
 
     private void add(Finding.Severity severity, String sentence, String command, String runbook) {
         found.add(finding(severity, sentence, command, runbook));
     }
 
-    static String partitionsHave(PartitionTrouble trouble) {
-        return String.format(
-                Locale.ROOT,
-                "%,d %s ",
-                trouble.getCount(),
-                trouble.getCount() == 1 ? "partition has" : "partitions have");
+    static String partitionsHave(int count) {
+        return String.format(Locale.ROOT, "%,d %s ", count, count == 1 ? "partition has" : "partitions have");
     }
 
     static Finding finding(Finding.Severity severity, String sentence, String command, String runbook) {

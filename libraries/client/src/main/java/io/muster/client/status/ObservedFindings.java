@@ -45,7 +45,7 @@ final class ObservedFindings {
     }
 
     private static Optional<Finding> partitions(PartitionTrouble trouble) {
-        String these = Findings.partitionsHave(trouble);
+        String these = Findings.partitionsHave(trouble.getCount());
         PartitionInfo first = trouble.getExamplesList().stream().findFirst().orElse(PartitionInfo.getDefaultInstance());
         Predicate<ReplicaStatus> isOwner =
                 replica -> replica.getBrokerId() == first.getLeader() || replica.getBrokerId() == first.getReleasing();
@@ -160,13 +160,16 @@ final class ObservedFindings {
                 .max(Comparator.comparingLong(gapMs))
                 .map(worst -> finding(
                         HEALTHY,
-                        new RenewalGap(gapMs.applyAsLong(worst)).describe("Broker " + worst.getId()),
+                        new RenewalGap(
+                                        gapMs.applyAsLong(worst),
+                                        worst.getObserved().getVitals().getRecurringRenewalGapMs())
+                                .describe("Broker " + worst.getId()),
                         "muster brokers describe " + worst.getId(),
                         "MusterLeasesLapse"));
     }
 
     private static Optional<Finding> refused(List<RefusedBroker> refused) {
-        String brokers = Findings.named(
+        String brokers = Findings.namedSome(
                 "broker", refused.stream().map(RefusedBroker::getId).toList());
         return refused.stream()
                 .findFirst()

@@ -11,6 +11,7 @@ import io.muster.rpc.v1.StatusReport;
 import io.muster.task.Waits;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -28,17 +29,26 @@ public final class StatusWatch {
 
     private static final Duration EVIDENCE_WAIT_MAX = Duration.ofMillis(VoterStatus.SILENT_MS + 1_000);
 
+    /** How long {@link #next} waits for the controller, and then for the nodes. */
+    private static final Duration PATIENCE = Duration.ofMillis(500);
+
     private static final Duration EVIDENCE_POLL = Duration.ofMillis(250);
 
     private final MusterAdmin admin;
     private final StatusReport.Builder known = StatusReport.newBuilder();
     private @Nullable CompletableFuture<NodeList> survey;
-    private boolean isFailing;
+    private final OutageWatch outage;
+    private @Nullable CompletableFuture<ClusterStatus> question;
+    private long askedNs;
+    /** Why the last question that has ended got no answer. */
+    private @Nullable MusterException lastFailure;
+
     private boolean hasSurveyed;
     private long surveyDueNs = System.nanoTime();
 
     public StatusWatch(MusterAdmin admin) {
         this.admin = admin;
+        this.outage = new OutageWatch(admin);
     }
 
     /**
@@ -53,6 +63,9 @@ public final class StatusWatch {
         if (failure == null && hasUndecidedNodes()) {
             failure = awaitEvidence();
             updateStartedNodes();
+        }
+        if (failure != null) { // the nodes have answered a whole timeout ago
+            outage.update(known, EVIDENCE_WAIT_MAX);
         }
         return judge(failure);
     }
@@ -93,19 +106,28 @@ public final class StatusWatch {
         return Findings.judge(StatusReport.newBuilder().setCluster(cluster), null, System.currentTimeMillis());
     }
 
-    /** Asks the controller, and waits for it. The nodes are asked in the background, so what is said of them is some seconds old. */
+    /**
+     * Asks the controller, and returns within about a second once it has an answer or a failure to show. The nodes are asked in the background, so what
+     * is said of them is some seconds old, except while the controller does not answer.
+     */
     public StatusReport next() {
-        CompletableFuture<Boolean> replied = new CompletableFuture<>();
+        if (question == null) {
+            question = admin.describeStatus().toCompletableFuture();
+            askedNs = System.nanoTime();
+        }
         if (!hasSurveyed) {
             hasSurveyed = true;
-            survey = replied.completeOnTimeout(false, 1, TimeUnit.SECONDS)
-                    .thenComposeAsync(unused -> surveyNodes(), AFTER_FIRST_REPORT);
+            survey = endOf(question, Duration.ofSeconds(1)).thenComposeAsync(_ -> surveyNodes(), AFTER_FIRST_REPORT);
         }
-        MusterException failure = askController();
-        replied.complete(true);
-        if (isFailing != (failure != null)) {
-            isFailing = failure != null;
-            surveyDueNs = System.nanoTime(); // the cached node states predate this change
+        boolean hasNothingToShow = !known.hasCluster() && lastFailure == null;
+        endOf(question, PATIENCE).join();
+        if (question.isDone() || hasNothingToShow) {
+            MusterException failure = take(question);
+            question = null;
+            if ((failure == null) != (lastFailure == null)) {
+                surveyDueNs = System.nanoTime(); // the cached node states predate this change
+            }
+            lastFailure = failure;
         }
         if (survey == null && System.nanoTime() - surveyDueNs >= 0) {
             survey = surveyNodes();
@@ -116,7 +138,22 @@ public final class StatusWatch {
             surveyDueNs = Waits.deadlineNs(
                     Duration.ofMillis(Math.max(SURVEY_MS_MIN, SURVEY_MS_PER_NODE * known.getNodesCount())));
         }
-        return judge(failure);
+        if (question == null && lastFailure == null) {
+            outage.end();
+            return judge(null);
+        }
+        outage.update(known, PATIENCE);
+        StatusReport.Builder report = known.clone();
+        if (lastFailure == null) {
+            long seconds = Math.max(1, TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - askedNs));
+            report.setPending(
+                    "The controller has not answered for " + seconds + " s. The rest is from its last answer.");
+        }
+        return Findings.judge(report, lastFailure, System.currentTimeMillis());
+    }
+
+    private static CompletableFuture<Boolean> endOf(CompletableFuture<?> call, Duration limit) {
+        return call.handle((_, _) -> true).completeOnTimeout(false, limit.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private CompletableFuture<NodeList> surveyNodes() {
@@ -125,8 +162,12 @@ public final class StatusWatch {
 
     /** Returns why it gave no answer; null if it did. */
     private @Nullable MusterException askController() {
+        return take(admin.describeStatus());
+    }
+
+    private @Nullable MusterException take(CompletionStage<ClusterStatus> answer) {
         try {
-            known.setCluster(Answers.await(admin.describeStatus()));
+            known.setCluster(Answers.await(answer));
             return null;
         } catch (MusterException e) {
             return e;

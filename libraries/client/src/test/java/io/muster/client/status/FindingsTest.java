@@ -47,6 +47,40 @@ class FindingsTest {
     }
 
     @Test
+    void aShortenedListGivesNoTotal() {
+        List<String> names = IntStream.range(0, 20).mapToObj(n -> "r" + n).toList();
+        cluster.addAllPausedResources(names).addAllDormantResources(names).setDormantPartitions(2_000);
+
+        assertThat(Findings.judge(report, failure, NOW_MS).getFindingsList())
+                .extracting(Finding::getSentence)
+                .satisfiesExactly(
+                        paused -> assertThat(paused).startsWith("Resources r0, r1, r2, r3, r4 and others are paused"),
+                        dormant -> assertThat(dormant)
+                                .startsWith("Resources r0, r1, r2, r3, r4 and 1995 more are dormant"));
+    }
+
+    @Test
+    void aWaitForARunningOwnerIsNotPending() {
+        cluster.getObservedBuilder().setUnserved(2).setWaiting(2);
+
+        assertThat(Findings.judge(report, failure, NOW_MS).getPending()).isEmpty();
+    }
+
+    @Test
+    void whatHasNotLastedIsPendingAndNoFinding() {
+        assertThat(Findings.judge(report.clone(), failure, NOW_MS).getPending()).isEmpty();
+        cluster.getObservedBuilder().setUnserved(39);
+        cluster.addBrokersBuilder().setId(4).setState(BrokerState.UNFENCED);
+
+        StatusReport judged = Findings.judge(report, failure, NOW_MS);
+
+        assertThat(judged.getFindingsList()).isEmpty();
+        assertThat(judged.getPending())
+                .isEqualTo(
+                        "39 partitions have no serving owner right now. The controller has not heard from broker 4 yet.");
+    }
+
+    @Test
     void aNodeOfAnEarlierReleaseIsNamedWithTheUpgradeStep() {
         report.addNodesBuilder().setId(1).setVersion("0.6.0");
         report.addNodesBuilder().setId(2).setVersion("0.5.0");

@@ -16,6 +16,7 @@ import java.util.Map;
  * @param ownership how a new owner is kept from acting at the same time as the old one
  * @param slots places of its partitions in the image's partition table
  * @param policy what operators may change
+ * @param hasJobs whether each of its partitions is known to run a periodic job; current only in {@code MetadataImage.resource}
  */
 public record Resource(
         long id,
@@ -25,7 +26,8 @@ public record Resource(
         StateKind stateKind,
         OwnershipMode ownership,
         SlotRuns slots,
-        ResourcePolicy policy) {
+        ResourcePolicy policy,
+        boolean hasJobs) {
     /** Most partitions of one resource. */
     public static final int PARTITIONS_MAX = 1_000_000;
 
@@ -160,10 +162,14 @@ public record Resource(
 
     /** The same resource with another policy. */
     public Resource with(ResourcePolicy other) {
-        return new Resource(id, name, partitions, planned, stateKind, ownership, slots, other);
+        return new Resource(id, name, partitions, planned, stateKind, ownership, slots, other, hasJobs);
+    }
+
+    public Resource withJobs(boolean has) {
+        return new Resource(id, name, partitions, planned, stateKind, ownership, slots, policy, has);
     }
 
     private Resource with(int existing, int nowPlanned, SlotRuns places) {
-        return new Resource(id, name, existing, nowPlanned, stateKind, ownership, places, policy);
+        return new Resource(id, name, existing, nowPlanned, stateKind, ownership, places, policy, hasJobs);
     }
 }

@@ -16,24 +16,28 @@ import java.util.function.ToLongFunction;
 final class AffinityInvariant {
     private AffinityInvariant() {}
 
-    static Optional<String> misplaced(MetadataImage image, Set<Integer> live) {
+    static Optional<String> misplaced(MetadataImage image, Set<Integer> live, Tally tally) {
         for (Resource resource : image.resources()) {
             for (int p = 0; resource.affinity().other() != 0 && p < resource.partitions(); p++) {
                 PartitionState state = image.partitionAt(resource.slotOf(p));
                 PartitionState anchor = Colocation.anchor(image, state);
                 PartitionState other = Separation.other(image, state);
                 if (anchor != null
-                        && isFree(image, state, live)
-                        && isFree(image, anchor, live)
-                        && Arrays.stream(anchor.replicas()).allMatch(id -> HandledWork.handles(image, id, state))
-                        && !isWith(image, state, anchor)) {
+                        && !isWith(image, state, anchor)
+                        && isFree(image, state, live, tally)
+                        && isFree(image, anchor, live, tally)
+                        && !tally.excuses(
+                                Exemption.UNHANDLED_RESOURCE,
+                                !Arrays.stream(anchor.replicas())
+                                        .allMatch(id -> HandledWork.handles(image, id, state)))) {
                     return Optional.of(state + " is not together with " + anchor);
                 }
                 if (other != null
-                        && isFree(image, state, live)
-                        && !image.sets().isPinned(state.slot())
                         && live.stream().noneMatch(id -> HandledWork.hasEntered(image, id, state))
-                        && canBeApart(image, state, other, live)) {
+                        && canBeApart(image, state, other, live)
+                        && isFree(image, state, live, tally)
+                        && !tally.excuses(
+                                Exemption.PIN_OR_AFFINITY, image.sets().isPinned(state.slot()))) {
                     return Optional.of(state + " is not apart from " + other);
                 }
             }
@@ -42,9 +46,10 @@ final class AffinityInvariant {
     }
 
     /** False if its place is explained by something else: a broker that is gone, or a suspicion. */
-    private static boolean isFree(MetadataImage image, PartitionState state, Set<Integer> live) {
+    private static boolean isFree(MetadataImage image, PartitionState state, Set<Integer> live, Tally tally) {
         return Arrays.stream(state.replicas()).allMatch(live::contains)
-                && image.suspect(state.slot()).isEmpty();
+                && !tally.excuses(
+                        Exemption.AVOIDED_BROKER, image.suspect(state.slot()).isPresent());
     }
 
     private static boolean isWith(MetadataImage image, PartitionState state, PartitionState anchor) {

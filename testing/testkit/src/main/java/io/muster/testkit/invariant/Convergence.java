@@ -23,7 +23,7 @@ final class Convergence {
     private Convergence() {}
 
     /** Empty if every live broker is unfenced, all partitions are led, and there is no hand-over. */
-    static Optional<String> missing(MetadataImage image, Set<Integer> live) {
+    static Optional<String> missing(MetadataImage image, Set<Integer> live, Tally tally) {
         Set<Integer> unfenced = new HashSet<>();
         for (int id : live) {
             Broker broker = image.broker(id).orElse(null);
@@ -59,7 +59,7 @@ final class Convergence {
             boolean lacksHandlers = state.replicaCount() < state.resource().replicationFactor()
                     && live.stream().anyMatch(id -> !HandledWork.handles(image, id, state))
                     && live.stream().noneMatch(id -> !state.hasReplica(id) && mayHost(image, id, state));
-            if (!lacksHandlers) {
+            if (!tally.excuses(Exemption.UNHANDLED_RESOURCE, lacksHandlers)) {
                 return Optional.of(state + " needs " + state.resource().replicationFactor() + " replicas");
             }
         }

@@ -96,9 +96,13 @@ final class MoveInvariants {
         if (after.replicaCount() != wanted
                 && (before == null
                         || (keeps(before, wanted)
-                                && !keepsSurplusCopy(before, after, offset)
-                                && !dropsOnlyUnhandled(before, after, applied)
-                                && !ReplicaLimits.isEviction(before, after, applied)))) {
+                                && !tally.excuses(
+                                        Exemption.UNCONFIRMED_SURPLUS, keepsSurplusCopy(before, after, offset))
+                                && !tally.excuses(
+                                        Exemption.UNHANDLED_RESOURCE, dropsOnlyUnhandled(before, after, applied))
+                                && !tally.excuses(
+                                        Exemption.DISPLACED_STANDBY,
+                                        ReplicaLimits.isEviction(before, after, applied))))) {
             throw tally.broken(
                     10,
                     after + " is in no move and has " + after.replicaCount() + " replicas, not " + wanted
@@ -136,7 +140,9 @@ final class MoveInvariants {
         if (!place(before).equals(place(after))) {
             long nowMs = applied.after().clockMs();
             Long cancelledMs = cancelledAtMs.remove(after.slot());
-            if (cancelledMs != null && after.addingMask() != 0 && nowMs - cancelledMs >= RETRY_DELAY_MIN_MS) {
+            if (tally.excuses(
+                    Exemption.RETRIED_BROKER,
+                    cancelledMs != null && after.addingMask() != 0 && nowMs - cancelledMs >= RETRY_DELAY_MIN_MS)) {
                 places.remove(after.slot());
             }
             if (Arrays.stream(before.replicas()).anyMatch(id -> before.isAdding(id) && !after.hasReplica(id))) {
@@ -215,10 +221,10 @@ final class MoveInvariants {
         for (Broker broker : image.brokers()) {
             if (broker.isUnfenced() && !wasSilent.test(applied, broker.id())) {
                 live++;
-                candidate =
-                        Convergence.mayHost(image, broker.id(), after) && !ReplicaLimits.wasFull(applied, broker.id())
-                                ? broker.id()
-                                : candidate;
+                candidate = Convergence.mayHost(image, broker.id(), after)
+                                && !tally.excuses(Exemption.FULL_BROKER, ReplicaLimits.wasFull(applied, broker.id()))
+                        ? broker.id()
+                        : candidate;
             } else {
                 gone++;
             }

@@ -15,26 +15,32 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.StreamSupport;
 
-/** The part of invariant 13 that concerns racks. An operator's pin and a full broker excuse a crowded rack. Stateless. */
+/** The part of invariant 13 that concerns racks. Stateless. */
 public final class RackSpread {
     private RackSpread() {}
 
     /** True if a move that starts puts more replicas into one rack than before, and than the brokers require. */
-    public static boolean isWorsened(Applied applied, PartitionState before, PartitionState after) {
+    public static boolean isWorsened(
+            Applied applied, PartitionState before, PartitionState after, Invariants invariants) {
         MetadataImage image = applied.after();
-        boolean isAnyFull = hosts(applied.before(), after).anyMatch(id -> ReplicaLimits.wasFull(applied, id));
         PartitionState anchor = Colocation.anchor(image, after);
         boolean sharesAnchor =
                 anchor != null && Arrays.stream(FinalReplicas.of(after)).allMatch(anchor::keeps);
-        return !isAnyFull
-                && !sharesAnchor
-                && crowd(image, after) > crowd(image, before)
+        return crowd(image, after) > crowd(image, before)
                 && isCrowded(applied.before(), after)
-                && isCrowded(image, after);
+                && isCrowded(image, after)
+                && !invariants.excuses(
+                        Exemption.PIN_OR_AFFINITY,
+                        sharesAnchor
+                                || image.sets().isPinned(after.slot())
+                                || applied.before().sets().isPinned(after.slot()))
+                && !invariants.excuses(
+                        Exemption.FULL_BROKER,
+                        hosts(applied.before(), after).anyMatch(id -> ReplicaLimits.wasFull(applied, id)));
     }
 
     /** A partition of a converged cluster that could be spread over more racks. Co-located ones are checked by their anchors. */
-    static Optional<String> crowded(MetadataImage image) {
+    static Optional<String> crowded(MetadataImage image, Tally tally) {
         for (Resource resource : image.resources()) {
             for (int p = 0; p < resource.partitions() && !resource.affinity().isColocated(); p++) {
                 PartitionState state = image.partitionAt(resource.slotOf(p));
@@ -43,8 +49,16 @@ public final class RackSpread {
                         .anyMatch(broker -> broker.replicaLimit() > 0
                                 && image.work(broker.id()).replicas() >= broker.replicaLimit());
                 if (isCrowded(image, state)
-                        && !isAnyFull
-                        && image.suspect(state.slot()).isEmpty()) {
+                        && !tally.excuses(
+                                Exemption.PIN_OR_AFFINITY, image.sets().isPinned(state.slot()))
+                        && !tally.excuses(Exemption.FULL_BROKER, isAnyFull)
+                        && !tally.excuses(
+                                Exemption.UNMOVED_ELECTION,
+                                image.brokerStream()
+                                        .anyMatch(broker -> HandledWork.hasEntered(image, broker.id(), state)))
+                        && !tally.excuses(
+                                Exemption.AVOIDED_BROKER,
+                                image.suspect(state.slot()).isPresent())) {
                     return Optional.of(state + " has too many replicas in one rack");
                 }
             }
@@ -55,7 +69,6 @@ public final class RackSpread {
     private static boolean isCrowded(MetadataImage image, PartitionState state) {
         long limit = crowd(image, state) - 1;
         return limit > 0
-                && !image.sets().isPinned(state.slot())
                 && byRack(image, hosts(image, state)).stream()
                                 .mapToLong(size -> Math.min(size, limit))
                                 .sum()

@@ -23,23 +23,31 @@ public final class ReplicaLimits {
             if (broker.replicaLimit() > 0) {
                 int id = broker.id();
                 int held = applied.after().replicasTakingRoom(id);
-                long woken = applied.delta().partitions().stream()
-                        .filter(change -> holds(change.before(), id) && holds(change.after(), id))
-                        .filter(change -> isDormant(change.before()) && !isDormant(change.after()))
-                        .count();
                 long found = additions(applied, id)
                         .map(PartitionChange::before)
                         .filter(before -> before != null && Generation.isUnconfirmed(before, applied.offset()))
                         .count();
+                long excess =
+                        held - Math.max(broker.replicaLimit(), applied.before().replicasTakingRoom(id));
                 invariants.judge(
                         13,
-                        held - found - woken
-                                <= Math.max(
-                                        broker.replicaLimit(), applied.before().replicasTakingRoom(id)),
+                        excess <= 0
+                                || invariants.excuses(Exemption.WOKEN_NAME, excess <= woken(applied, id))
+                                || invariants.excuses(Exemption.FOUND_COPY, excess <= woken(applied, id) + found),
                         () -> "a replica limit is exceeded: broker " + id + " has " + held + " of "
                                 + broker.replicaLimit() + " at offset " + applied.offset());
             }
         }
+    }
+
+    /** A pause wakes a name up too, without a change of its partition. */
+    private static long woken(Applied applied, int id) {
+        return applied.after()
+                .partitionsOn(id)
+                .filter(after -> !after.mayBeDormant())
+                .flatMap(after -> applied.before().partition(after.resource().id(), after.partition()).stream())
+                .filter(before -> before.hasReplica(id) && before.mayBeDormant())
+                .count();
     }
 
     /** True if the broker may have been at its limit at some point of the batch. */
@@ -67,10 +75,6 @@ public final class ReplicaLimits {
     private static Stream<PartitionChange> additions(Applied applied, int id) {
         return applied.delta().partitions().stream()
                 .filter(change -> holds(change.after(), id) && !holds(change.before(), id));
-    }
-
-    private static boolean isDormant(@Nullable PartitionState state) {
-        return state != null && state.mayBeDormant();
     }
 
     private static boolean holds(@Nullable PartitionState state, int id) {

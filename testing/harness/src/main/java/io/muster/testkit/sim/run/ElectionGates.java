@@ -6,7 +6,6 @@ import io.muster.client.status.RolloutGates;
 import io.muster.controller.placement.rules.ReplicaId;
 import io.muster.metadata.image.PartitionState;
 import io.muster.rpc.v1.BrokerInfo;
-import io.muster.testkit.invariant.FailureClass;
 import io.muster.testkit.sim.node.SimBroker;
 import io.muster.testkit.sim.node.SimCluster;
 import io.muster.testkit.sim.node.SimSettings;
@@ -82,6 +81,6 @@ final class ElectionGates {
     }
 
     private void require(boolean holds, Supplier<String> otherwise) {
-        cluster.invariants().judge(28, FailureClass.OTHER, holds, otherwise);
+        cluster.invariants().judge(28, holds, otherwise);
     }
 }

@@ -15,7 +15,7 @@ import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.broker.CodeTags;
 import io.muster.metadata.image.resource.Resource;
-import io.muster.testkit.invariant.FailureClass;
+import io.muster.testkit.invariant.Exemption;
 import io.muster.testkit.sim.nemesis.DeployGates;
 import io.muster.testkit.sim.node.SimBroker;
 import io.muster.testkit.sim.node.SimCluster;
@@ -37,8 +37,6 @@ import java.util.stream.Stream;
 final class ElectionOracle {
     /** An entry or a hand-over may have begun just before the cluster converged. */
     private static final long SETTLE_NS = 15 * SECOND;
-
-    private record Problem(FailureClass failureClass, String text) {}
 
     private final SimCluster cluster;
     private final List<String> names;
@@ -78,8 +76,9 @@ final class ElectionOracle {
             cluster.invariants()
                     .judge(
                             28,
-                            FailureClass.OTHER,
-                            isOrdered || isPoison || !isHealthyOwner(applied, before),
+                            !isHealthyOwner(applied, before)
+                                    || cluster.invariants().excuses(Exemption.ORDERED_OWNER, isOrdered)
+                                    || cluster.invariants().excuses(Exemption.PARKED_ELECTION, isPoison),
                             () -> "an election is taken from a healthy owner: " + before + ", by "
                                     + cluster.invariants().lastCause());
         }
@@ -128,17 +127,12 @@ final class ElectionOracle {
             while (problem(name).isPresent() && cluster.queue().nowNs() < deadlineNs) {
                 cluster.runFor(SECOND / 2);
             }
-            Optional<Problem> left = problem(name);
-            cluster.invariants()
-                    .judge(
-                            28,
-                            left.map(Problem::failureClass).orElse(FailureClass.OTHER),
-                            left.isEmpty(),
-                            () -> left.orElseThrow().text() + ": " + name);
+            Optional<String> left = problem(name);
+            cluster.invariants().judge(28, left.isEmpty(), () -> left.orElseThrow() + ": " + name);
         }
     }
 
-    private Optional<Problem> problem(String name) {
+    private Optional<String> problem(String name) {
         MetadataImage image = cluster.invariants().image();
         Resource resource = image.resource(name).orElse(null);
         List<ElectionEntry> entries = processes()
@@ -160,7 +154,7 @@ final class ElectionOracle {
         return resource != null && isServed(image.partitionAt(resource.slotOf(0)))
                 ? unless(entries.stream().allMatch(entry -> entry.recordedOffset() >= 0), "an entry is not recorded")
                         .or(() -> stopProblem(name))
-                : Optional.of(new Problem(FailureClass.OUTAGE, "a name with a healthy candidate is not served"));
+                : Optional.of("a name with a healthy candidate is not served");
     }
 
     private boolean isServed(PartitionState state) {
@@ -180,7 +174,7 @@ final class ElectionOracle {
     }
 
     /** Another candidate takes over, or there is none, so no broker is needed for the name. */
-    private Optional<Problem> stopProblem(String name) {
+    private Optional<String> stopProblem(String name) {
         return unless(
                 cluster.liveBrokers().stream()
                         .flatMap(id -> DeployGates.stopCheck(cluster, id).stream())
@@ -188,8 +182,8 @@ final class ElectionOracle {
                 "can-stop objects because of an election");
     }
 
-    private static Optional<Problem> unless(boolean holds, String otherwise) {
-        return holds ? Optional.empty() : Optional.of(new Problem(FailureClass.OTHER, otherwise));
+    private static Optional<String> unless(boolean holds, String otherwise) {
+        return holds ? Optional.empty() : Optional.of(otherwise);
     }
 
     private Stream<SimBroker> processes() {

@@ -15,6 +15,7 @@ import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.resource.Resource;
+import io.muster.metadata.image.resource.ResourcePolicy;
 import io.muster.testkit.invariant.HandledWork;
 import io.muster.testkit.sim.node.SimBroker;
 import io.muster.testkit.sim.node.SimCluster;
@@ -104,16 +105,25 @@ final class GroundTruth {
         }
     }
 
+    /** After five minutes, the next owner no longer waits for a callback. */
+    private static final long LAST_SECONDS_OF_CALLBACKS_NS = 290_000_000_000L;
+
     /** The conditions of a partition. */
     static final class PartitionFacts {
         private final Lasting served = new Lasting();
         private final Lasting unserved = new Lasting();
         private final Lasting idle = new Lasting();
+        private final Lasting ownersWork = new Lasting();
         final Map<Integer, ReplicaFacts> replicas = new TreeMap<>();
+        private @Nullable ResourcePolicy policy;
+        private long alterations;
         PartitionState state;
         boolean isServed;
         /** How long nobody has served it although somebody should; -1 if that is not so. */
         long unservedNs;
+        /** The part of that time since the last owner's work has changed. The time for a finding begins anew at the end of that work. */
+        long unchangedNs;
+
         /** Its leader needs no lease and is unreachable, so the controller cannot know whether it serves. */
         boolean isUnknowable;
         /** Its leader runs a guarded action, or did until recently. */
@@ -125,6 +135,16 @@ final class GroundTruth {
 
         PartitionFacts(PartitionState state) {
             this.state = state;
+        }
+
+        /** Rises when the resource's policy is replaced, also by an equal one: a pause may begin and end between two samples. */
+        @SuppressWarnings("ReferenceEquality")
+        long alterations() {
+            if (policy != state.resource().policy()) {
+                policy = state.resource().policy();
+                alterations++;
+            }
+            return alterations;
         }
 
         /** The replicas that match, apart from the one on broker {@code without}. */
@@ -299,13 +319,28 @@ final class GroundTruth {
         boolean isEnding = process != null
                 && calls != null
                 && !serves
-                && (calls.isActing() || led != null || (running != null && running.ownership() != null))
+                && (calls.isActing()
+                        || led != null
+                        || (running != null && running.ownership() != null)
+                        || cluster.checkpoints().awaitsResult(state.leader(), name))
                 && process.core().ownerships().stream()
                         .noneMatch(open -> open.partition().equals(name));
         BrokerFacts releasing = isEnding ? leader : brokers.get(state.releasing());
         facts.awaitsOwner = releasing != null
                 && !releasing.isSilent()
                 && !releasing.registered().isFenced();
+        SimBroker owner =
+                brokers.containsKey(state.owner()) ? broker(state.owner()).process() : null;
+        List<?> work = owner == null
+                ? List.of()
+                : List.of(
+                        owner.journal().of(name).changes(),
+                        owner.journal().of(name).isActing(),
+                        facts.awaitsOwner,
+                        broker(state.owner()).isSteady(),
+                        facts.unservedNs >= LAST_SECONDS_OF_CALLBACKS_NS,
+                        facts.alterations());
+        facts.unchangedNs = Math.min(facts.unservedNs, facts.ownersWork.sample(work, nowNs));
         facts.isUnknowable = leader != null && !isSteady && state.resource().servesWithoutQuorum();
     }
 
@@ -334,8 +369,13 @@ final class GroundTruth {
         // After a restore, nobody knows which copies are complete until the resource is resumed.
         boolean isConfirmed =
                 !Generation.isUnconfirmed(state, controller.image().nextOffset());
-        boolean isGood =
-                broker.isUp() && isConfirmed && calls.isPrepared() && isComplete && isIdle && state.isReady(id);
+        boolean isGood = broker.isUp()
+                && !process.isLeaving()
+                && isConfirmed
+                && calls.isPrepared()
+                && isComplete
+                && isIdle
+                && state.isReady(id);
         boolean lacksData = isDurable
                 ? !isComplete && isConfirmed
                 : !calls.isPrepared() && (running != null || calls.hasFailed(NONE));
@@ -346,9 +386,10 @@ final class GroundTruth {
         facts.isLost = facts.lacking.sample(lacksData ? lack : null, nowNs) >= REPORTED_NS;
         facts.isFailing = facts.failure.sample(fails ? version : null, nowNs) >= REPORTED_NS;
         // A replica may be removed and added again between two samples, and then it must be reported again.
-        boolean isSettled =
-                facts.epoch.sample(List.of(state.leaderEpoch(), state.isAdding(id), state.releasing() == id), nowNs)
-                        >= REPORTED_NS;
+        boolean isSettled = facts.epoch.sample(
+                        List.of(state.leaderEpoch(), state.isAdding(id), state.releasing() == id, state.leader() == id),
+                        nowNs)
+                >= REPORTED_NS;
         facts.isStuck =
                 facts.call.sample(led == null && running != null ? Progress.of(running) : null, nowNs) >= STUCK_NS
                         && isSettled

@@ -9,7 +9,7 @@ import io.muster.log.v1.OwnershipMode;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.resource.Resource;
 import io.muster.rpc.v1.SetBrokerFenceRequest;
-import io.muster.testkit.invariant.FailureClass;
+import io.muster.testkit.invariant.Exemption;
 import io.muster.testkit.sim.node.SimBroker;
 import io.muster.testkit.sim.node.SimCluster;
 import io.muster.testkit.sim.node.SimNode;
@@ -90,25 +90,28 @@ final class HealingOracle {
         boolean isServed = survivors.isServed(state);
         long replicas = survivors.replicas(state);
         if ((isServed && replicas >= state.resource().replicationFactor())
-                || survivors.obstacle(state).isPresent()) {
+                || excuses(Exemption.NEEDS_OPERATOR, survivors.obstacle(state).isPresent())) {
             return true;
         }
         if (!isServed) {
-            if (survivors.lacksStaleReplica(state)
-                    && graceSeconds.merge(state.slot(), 1, Integer::sum) <= GRACE_SECONDS) {
+            if (excuses(
+                    Exemption.AWAITED_POSITION,
+                    survivors.lacksStaleReplica(state)
+                            && graceSeconds.merge(state.slot(), 1, Integer::sum) <= GRACE_SECONDS)) {
                 return false;
             }
-            if (awaitsHungAction(state)) {
+            if (excuses(Exemption.HUNG_OWNER, awaitsHungAction(state))) {
                 fenceWhenReported(state);
                 return false;
             }
-            if (awaitsHungRelease(state)
-                    && releaseSeconds.merge(state.slot(), 1, Integer::sum) <= PLANNED_RELEASE_SECONDS) {
+            if (excuses(
+                    Exemption.HUNG_OWNER,
+                    awaitsHungRelease(state)
+                            && releaseSeconds.merge(state.slot(), 1, Integer::sum) <= PLANNED_RELEASE_SECONDS)) {
                 return false;
             }
             long bound = unservedBound(state.resource());
             require(
-                    FailureClass.OUTAGE,
                     unservedSeconds.merge(state.slot(), 1, Integer::sum) <= bound,
                     () -> "not served for " + bound + " s, although a healthy broker could serve it: " + state);
             return false;
@@ -165,7 +168,6 @@ final class HealingOracle {
                             .build()));
         }
         require(
-                FailureClass.OUTAGE,
                 actionSeconds.merge(state.slot(), 1, Integer::sum) <= REPORTED_SECONDS * incidents.size(),
                 () -> "health does not name the broker to fence for the hung action of " + state);
     }
@@ -205,10 +207,10 @@ final class HealingOracle {
     }
 
     private void require(boolean holds, Supplier<String> otherwise) {
-        require(FailureClass.OTHER, holds, otherwise);
+        cluster.invariants().judge(23, holds, () -> otherwise.get() + "; after " + incidents);
     }
 
-    private void require(FailureClass failureClass, boolean holds, Supplier<String> otherwise) {
-        cluster.invariants().judge(23, failureClass, holds, () -> otherwise.get() + "; after " + incidents);
+    private boolean excuses(Exemption exemption, boolean applies) {
+        return cluster.invariants().excuses(exemption, applies);
     }
 }

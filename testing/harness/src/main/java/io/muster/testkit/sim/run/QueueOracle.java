@@ -6,6 +6,7 @@ import io.muster.controller.placement.rules.BrokerUse;
 import io.muster.controller.placement.rules.RecentFailures;
 import io.muster.controller.placement.rules.Rollout;
 import io.muster.log.v1.CauseKind;
+import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.Record;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.ImageDelta.PartitionChange;
@@ -14,12 +15,15 @@ import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.resource.Affinity;
 import io.muster.metadata.record.Feature;
+import io.muster.testkit.invariant.Exemption;
 import io.muster.testkit.sim.node.SimCluster;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedSet;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -30,6 +34,9 @@ final class QueueOracle {
     private final SimCluster cluster;
     private final Map<String, SequencedSet<Integer>> queues = new HashMap<>();
     private long nextOffset;
+
+    /** At the previous commit. A batch is decided before its own commit, and the controller may trust a broker again in between. */
+    private Set<Integer> avoided = Set.of();
 
     QueueOracle(SimCluster cluster, List<String> names) {
         this.cluster = cluster;
@@ -47,6 +54,8 @@ final class QueueOracle {
             queues.forEach((name, queue) -> followEntries(applied, name, queue));
         }
         applied.delta().partitions().forEach(change -> follow(applied, change));
+        RecentFailures failures = cluster.recentFailures();
+        avoided = failures.trust().keySet().stream().filter(failures::avoids).collect(Collectors.toSet());
     }
 
     private static void followEntries(Applied applied, String name, SequencedSet<Integer> queue) {
@@ -76,22 +85,28 @@ final class QueueOracle {
         if (before.leader() != after.leader() && queue.contains(before.leader())) {
             queue.addLast(before.leader());
         }
-        if (isFreeChoice(applied, after)) {
-            chosen(before, after).filter(queue::contains).forEach(id -> judge(applied, after, id, queue));
-        }
+        chosen(before, after).filter(queue::contains).forEach(id -> judge(applied, after, id, queue));
     }
 
-    /** An operator's order and a rollout come before the queue (elections.md). A fencing hold passes over the brokers that are silent. */
-    private static boolean isFreeChoice(Applied applied, PartitionState state) {
-        return applied.batch().getCause().getKind() != CauseKind.OPERATOR
-                && applied.batch().getRecordsList().stream().noneMatch(Record::hasPassedOver)
-                && !applied.before().sets().isPinned(state.slot())
-                && state.resource().replicationFactor() == 1
-                && applied.before()
+    /** A fencing hold passes over the brokers that are silent. */
+    private static boolean isOrdered(Applied applied, PartitionState state, int chosen) {
+        return applied.batch().getCause().getKind() == CauseKind.OPERATOR
+                || applied.before().operations().open().stream()
+                        .anyMatch(operation -> operation.getKind() == OperationKind.REPLACE
+                                && operation.hasReplacement()
+                                && operation.getReplacement() == chosen
+                                && state.hasReplica(operation.getBrokers(0)))
+                || applied.batch().getRecordsList().stream().anyMatch(Record::hasPassedOver)
+                || state.resource().replicationFactor() > 1
+                || Rollout.of(applied.before()).isActive();
+    }
+
+    private static boolean isPlaced(Applied applied, PartitionState state) {
+        return applied.before().sets().isPinned(state.slot())
+                || applied.before()
                         .resource(state.resource().id())
                         .filter(resource -> resource.affinity().equals(Affinity.FREE))
-                        .isPresent()
-                && !Rollout.of(applied.before()).isActive();
+                        .isEmpty();
     }
 
     /** A move and a hand-over choose their target when they begin. */
@@ -106,12 +121,17 @@ final class QueueOracle {
     private void judge(Applied applied, PartitionState state, int chosen, SequencedSet<Integer> queue) {
         List<Integer> passed = queue.stream()
                 .takeWhile(id -> id != chosen)
-                .filter(id -> id != state.leader() && isHealthy(applied, state, id))
+                .filter(id -> id != state.leader())
+                .filter(id ->
+                        !cluster.invariants().excuses(Exemption.UNHEALTHY_CANDIDATE, !isHealthy(applied, state, id)))
                 .toList();
         cluster.invariants()
                 .judge(
                         28,
-                        passed.isEmpty(),
+                        passed.isEmpty()
+                                || cluster.invariants()
+                                        .excuses(Exemption.ORDERED_OWNER, isOrdered(applied, state, chosen))
+                                || cluster.invariants().excuses(Exemption.PIN_OR_AFFINITY, isPlaced(applied, state)),
                         () -> "a candidate has jumped the queue: broker " + chosen + " before " + passed + " in "
                                 + state + ", by " + cluster.invariants().lastCause());
     }
@@ -121,6 +141,7 @@ final class QueueOracle {
         return isOpen(applied.before(), id)
                 && isOpen(applied.after(), id)
                 && !failures.avoids(id)
+                && !avoided.contains(id)
                 && failures.stall(state, id) == null
                 && !failures.leadFailures(state).brokers().contains(id);
     }

@@ -28,6 +28,7 @@ import io.muster.rpc.v1.PartitionStatus.Service;
 import io.muster.rpc.v1.RolloutStatus;
 import io.muster.rpc.v1.ServiceCounts;
 import io.muster.rpc.v1.StatusReport;
+import io.muster.testkit.invariant.Exemption;
 import io.muster.testkit.invariant.HandledWork;
 import io.muster.testkit.sim.node.Heartbeats;
 import io.muster.testkit.sim.node.SimBroker;
@@ -198,10 +199,12 @@ final class TruthOracle {
         } else if (facts.unservedNs >= REPORTED_NS) {
             Service service = observation.service(state);
             require(
-                    service == Service.UNSERVED || (service == Service.UNKNOWN && facts.isUnknowable),
+                    service == Service.UNSERVED
+                            || excuses(
+                                    Exemption.SERVED_WITHOUT_QUORUM, service == Service.UNKNOWN && facts.isUnknowable),
                     () -> "an unserved partition: " + shown.get());
             require(
-                    facts.unservedNs < (facts.awaitsOwner ? WAITING_FINDING_NS : FINDING_NS)
+                    facts.unchangedNs < (facts.awaitsOwner ? WAITING_FINDING_NS : FINDING_NS)
                             || has(
                                     report,
                                     "MusterHandOversWaiting",
@@ -210,10 +213,10 @@ final class TruthOracle {
                                     "MusterPartitionsParked"),
                     () -> "health omits an unserved partition: " + shown.get());
             require(
-                    facts.unservedNs < FINDING_NS
-                            || facts.isUnknowable
-                            || facts.awaitsOwner
-                            || report.getHealth() == Finding.Severity.CRITICAL,
+                    facts.unchangedNs < FINDING_NS
+                            || report.getHealth() == Finding.Severity.CRITICAL
+                            || excuses(Exemption.SERVED_WITHOUT_QUORUM, facts.isUnknowable)
+                            || excuses(Exemption.AWAITED_OWNER, facts.awaitsOwner),
                     () -> "health understates an unserved partition: " + shown.get());
         }
         if (facts.isFullyReplicated()) {
@@ -413,17 +416,20 @@ final class TruthOracle {
         for (PartitionFacts facts : world.partitions()) {
             PartitionState state = facts.state;
             if ((state.hasReplica(id) || state.releasing() == id)
-                    && !state.resource().isShrinking() // deploys.md: a resource that is being deleted does not count
                     && HandledWork.handles(observation.image(), id, state)) {
                 int needed = state.resource().minReady();
+                boolean isDeleted = state.resource().isShrinking();
                 require(
-                        check.count() > 0 || facts.count(replica -> !replica.isLost, id) >= needed,
+                        check.count() > 0
+                                || facts.count(replica -> !replica.isLost, id) >= needed
+                                || excuses(Exemption.DELETED_RESOURCE, isDeleted),
                         () -> "can-stop approves broker " + id + ", without which " + state + " has fewer than "
                                 + needed + " reachable copies");
-                isSafe &= !state.isMoving()
-                        && facts.isServed
-                        && facts.count(replica -> replica.isGood, id)
-                                >= Math.max(world.isDormantWithout(id, state) ? 0 : 1, needed);
+                isSafe &= isDeleted
+                        || (!state.isMoving()
+                                && facts.isServed
+                                && facts.count(replica -> replica.isGood, id)
+                                        >= Math.max(world.isDormantWithout(id, state) ? 0 : 1, needed));
             }
         }
         isSafe &= world.brokers().stream()
@@ -448,6 +454,10 @@ final class TruthOracle {
     private static boolean warns(StatusReport report, String... runbooks) {
         return report.getFindingsList().stream()
                 .anyMatch(finding -> !isNotice(finding) && List.of(runbooks).contains(finding.getRunbook()));
+    }
+
+    private boolean excuses(Exemption exemption, boolean applies) {
+        return cluster.invariants().excuses(exemption, applies);
     }
 
     private void require(boolean holds, Supplier<String> otherwise) {

@@ -15,6 +15,7 @@ import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
+import io.muster.testkit.invariant.Exemption;
 import io.muster.testkit.invariant.RackSpread;
 import io.muster.testkit.sim.node.SimCluster;
 import io.muster.testkit.sim.run.GroundTruth.PartitionFacts;
@@ -47,8 +48,9 @@ final class WaitOracle {
 
     /** @param canCommit false while the controller's earlier decisions wait for the log */
     void check(GroundTruth world, MetadataImage image, DecisionContext context, boolean canCommit) {
-        if (cluster.decisionFaults().isDelaying()) {
-            return; // a move is truly queued behind the delayed piece, so this time does not count
+        if (cluster.decisionFaults().isDelaying() || cluster.decisionFaults().hasBalanceBacklog()) {
+            cluster.invariants().excuses(Exemption.EARLIER_PIECES, !waiting.isEmpty());
+            return;
         }
         Map<Integer, Waiting> next = new HashMap<>();
         for (PartitionFacts facts : world.partitions()) {

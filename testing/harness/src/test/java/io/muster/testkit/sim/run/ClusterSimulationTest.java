@@ -52,13 +52,13 @@ class ClusterSimulationTest {
 
     @Test
     @Tag("simulator")
-    void furtherSeedsHaveNoFailureThatBlocksARelease() {
+    void furtherSeedsPass() {
         coverPairsExcept(assertReleasable(FIRST_FURTHER_SEED, FURTHER_SEEDS).pairs());
     }
 
     @Test
     @Tag("more-seeds")
-    void theLastSeedsHaveNoFailureThatBlocksARelease() {
+    void theLastSeedsPass() {
         assertReleasable(LAST_FURTHER_SEED + 1, LAST_SEED - LAST_FURTHER_SEED);
     }
 
@@ -70,8 +70,7 @@ class ClusterSimulationTest {
 
     private static SimulationSummary assertReleasable(long firstSeed, int seeds) {
         SimulationSummary summary = simulate(firstSeed, seeds);
-        assertThat(summary.failures())
-                .noneMatch(failure -> failure.failureClass().blocksRelease());
+        assertThat(summary.failures()).isEmpty();
         assertEveryInvariantWasTested(summary);
         coverFaultsExcept(summary.faults().keySet());
         return summary;

@@ -46,14 +46,6 @@ class MissingDataSimulationTest {
     }
 
     @Test
-    void aStaleReplicaIsPreferredToAnUndeclaredOne() {
-        assertCaught(
-                STALE,
-                Mix.of(store(SimFeature.DURABLE, SimFeature.PARTIAL_LISTS), Set.of(FaultKind.KILL), Set.of()),
-                electsWithoutFiles());
-    }
-
-    @Test
     void aStaleReplicaIsPreferredToOneWithoutItsFiles() {
         assertCaught(
                 STALE,

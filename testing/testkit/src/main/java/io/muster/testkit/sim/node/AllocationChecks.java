@@ -16,6 +16,7 @@ import io.muster.metadata.image.ImageDelta.PartitionChange;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
+import io.muster.testkit.invariant.Exemption;
 import io.muster.testkit.invariant.Invariants;
 import io.muster.testkit.invariant.RackSpread;
 import java.util.ArrayList;
@@ -72,13 +73,12 @@ record AllocationChecks(
                     && after.addingMask() != 0
                     && !isWarmUp(applied, after)) {
                 started.add(after);
-                if (!isTroubled && stalled.isEmpty()) {
-                    invariants.judge(
-                            13,
-                            !RackSpread.isWorsened(applied, before, after),
-                            () -> "a move crowds a rack: " + before + " became " + after + " at offset "
-                                    + applied.offset());
-                }
+                invariants.judge(
+                        13,
+                        !RackSpread.isWorsened(applied, before, after, invariants)
+                                || invariants.excuses(Exemption.AVOIDED_BROKER, isTroubled || !stalled.isEmpty()),
+                        () -> "a move crowds a rack: " + before + " became " + after + " at offset "
+                                + applied.offset());
             }
         }
         for (Kind kind : Kind.values()) {

@@ -2,6 +2,7 @@ package io.muster.testkit.sim.node;
 
 import io.muster.controller.decide.Command;
 import io.muster.controller.decide.Decision;
+import io.muster.controller.decide.balance.Balance;
 import io.muster.metadata.log.memory.InMemoryMetadataLog;
 import io.muster.testkit.sim.world.SimWorld;
 import java.util.SplittableRandom;
@@ -25,6 +26,7 @@ public final class DecisionFaults {
     private boolean delaysPieces;
     private @Nullable Command<?> lastRest;
     private long delayedUntilNs;
+    private boolean hasBalanceBacklog;
     private long rejections;
     private long delays;
 
@@ -67,6 +69,18 @@ public final class DecisionFaults {
         }
         // Mostly only for this turn of the decision loop.
         world.queue().after(random.nextInt(3) > 0 ? 1 : random.nextLong(BUSY_MAX_NS), () -> log.setBusy(false));
+    }
+
+    /** Any decision, also an empty one. */
+    void follow(Command<?> command, Decision<?> decision) {
+        if (command instanceof Balance) {
+            hasBalanceBacklog = decision.rest() != null;
+        }
+    }
+
+    /** True if the last piece of balancing was full, so that its later stages have not run. */
+    public boolean hasBalanceBacklog() {
+        return hasBalanceBacklog;
     }
 
     /** True while later pieces wait. */

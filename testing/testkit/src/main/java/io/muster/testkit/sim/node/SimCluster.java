@@ -14,6 +14,7 @@ import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.record.LogCodec;
 import io.muster.quorum.admission.Verdict;
+import io.muster.testkit.invariant.Exemption;
 import io.muster.testkit.invariant.Invariants;
 import io.muster.testkit.sim.quorum.SimQuorum;
 import io.muster.testkit.sim.work.CallFaults;
@@ -442,7 +443,7 @@ public final class SimCluster {
             nodes.changeLog();
         }
         data().restored(left, this::isNotKept);
-        invariants().actions().override((_, _) -> true);
+        invariants().actions().override(Exemption.LEASE_ENDED, (_, _) -> true);
         startVoters(Generation.begin(generation, left, settings.clusterId()));
     }
 
@@ -456,7 +457,7 @@ public final class SimCluster {
         trace(() -> "the voters are formatted again");
         reformatted = true;
         data().reformatted();
-        invariants().actions().override((_, _) -> true);
+        invariants().actions().override(Exemption.LEASE_ENDED, (_, _) -> true);
         nodes.changeLog();
         startVoters(MetadataImage.EMPTY);
     }

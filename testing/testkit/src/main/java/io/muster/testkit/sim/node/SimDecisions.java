@@ -65,6 +65,7 @@ final class SimDecisions {
                     checkpoints.deciding(saves, image, context.quota());
                 }
                 Decision<R> decision = maker.decide(command, image, context);
+                faults.follow(command, decision);
                 if (!decision.isEmpty()) {
                     faults.decided(command, decision, log);
                     features.useIf(decision.rest() != null, SimFeature.DECISIONS_IN_PIECES);

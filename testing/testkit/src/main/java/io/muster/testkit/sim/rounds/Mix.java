@@ -80,22 +80,28 @@ public record Mix(
 
     static Mix draw(long seed, Set<FaultKind> required) {
         SplittableRandom random = new SplittableRandom(seed).split();
-        Set<SimFeature> features = subset(
-                EnumSet.complementOf(EnumSet.of(
-                        SimFeature.SKIPPED_PREPARE,
-                        SimFeature.SLOW_CALLS,
-                        SimFeature.REPORTED_LOADS,
-                        SimFeature.HANDLED_RESOURCES,
-                        SimFeature.CHECKPOINTS,
-                        SimFeature.OPTIONAL_SINGLETONS,
-                        SimFeature.TRUSTED_PROOF_OF_DEATH,
-                        SimFeature.ELECTIONS,
-                        SimFeature.OUTDATED_LISTS,
-                        SimFeature.KEYED_WORK)),
-                0.55,
-                random);
+        EnumSet<SimFeature> featuresDrawnFirst = EnumSet.complementOf(EnumSet.of(
+                SimFeature.SKIPPED_PREPARE,
+                SimFeature.SLOW_CALLS,
+                SimFeature.REPORTED_LOADS,
+                SimFeature.HANDLED_RESOURCES,
+                SimFeature.CHECKPOINTS,
+                SimFeature.OPTIONAL_SINGLETONS,
+                SimFeature.TRUSTED_PROOF_OF_DEATH,
+                SimFeature.ELECTIONS,
+                SimFeature.OUTDATED_LISTS,
+                SimFeature.KEYED_WORK));
+        Set<SimFeature> features = EnumSet.noneOf(SimFeature.class);
+        for (SimFeature feature : featuresDrawnFirst) {
+            if (random.nextDouble() < 0.55) {
+                features.add(feature);
+            }
+            if (feature == SimFeature.STORED_PARTITIONS) {
+                skipTwoDraws(random);
+            }
+        }
         features.removeAll(INCIDENTAL);
-        random.longs(2).forEach(unused -> {}); // known seeds depend on the number of draws
+        skipTwoDraws(random);
         EnumSet<FaultKind> ofDecisions = EnumSet.of(FaultKind.BUSY_LOG, FaultKind.DELAYED_PIECE);
         EnumSet<FaultKind> drawnFirst = EnumSet.complementOf(ofDecisions);
         drawnFirst.removeAll(Set.of(FaultKind.OLDER_COPY, FaultKind.FORGED_DEATH, FaultKind.QUORUM_GAP));
@@ -163,6 +169,11 @@ public record Mix(
             features.add(SimFeature.KEYED_WORK);
         }
         return of(features, faults, commands).endingWith(incidents);
+    }
+
+    /** The recorded seeds of planted bugs depend on the position of each draw. */
+    private static void skipTwoDraws(SplittableRandom random) {
+        random.longs(2).forEach(_ -> {});
     }
 
     /** All commands are equally likely. */

@@ -122,26 +122,38 @@ public final class Operator {
         });
     }
 
-    /** A broker keeps an election while no other candidate can take its place, so its drain would never end (docs/elections.md). */
-    void cancelDrainsOfLastCandidates() {
+    /**
+     * A broker keeps an election or a durable replica while no other broker has the code for it, so its drain would
+     * never end (docs/elections.md, docs/operations.md).
+     */
+    void cancelDrainsWithoutSuccessor() {
         MetadataImage image = cluster.invariants().image();
         for (OperationRecord operation : image.operations().open()) {
             boolean empties = operation.getKind() != OperationKind.MAINTENANCE
                     && operation.getKind() != OperationKind.DRAIN_LEADERS;
-            if (empties && operation.getBrokersList().stream().anyMatch(id -> isLastCandidate(image, id))) {
+            if (empties && operation.getBrokersList().stream().anyMatch(id -> isLastWithCode(image, id))) {
                 change(operation, OperationAction.CANCEL);
             }
         }
     }
 
-    private boolean isLastCandidate(MetadataImage image, int id) {
+    private boolean isLastWithCode(MetadataImage image, int id) {
         return image.partitionsOn(id)
-                .filter(state -> isElection(state) && HandledWork.hasCode(image, id, state))
+                .filter(state ->
+                        isElection(state) ? HandledWork.hasCode(image, id, state) : isLackedByOthers(image, state))
                 .anyMatch(state -> image.brokerStream()
                         .map(Broker::id)
                         .noneMatch(other -> !state.hasReplica(other)
                                 && HandledWork.hasCode(image, other, state)
+                                && HandledWork.handles(image, other, state)
                                 && image.operations().openOn(other).isEmpty()));
+    }
+
+    private static boolean isLackedByOthers(MetadataImage image, PartitionState state) {
+        return state.resource().isDurable()
+                && image.brokerStream()
+                        .anyMatch(other ->
+                                !state.hasReplica(other.id()) && !HandledWork.handles(image, other.id(), state));
     }
 
     private boolean isElection(PartitionState state) {

@@ -220,7 +220,7 @@ public final class ResourceOrders {
                     .setPartitions(Math.min(partitionsMax(resource), resource.partitions() + random.nextInt(10)));
             boolean maySkipConsent = !resource.isDurable() && resource.ownership() != OwnershipMode.TOKEN_FENCED;
             if (!maySkipConsent || random.nextInt(3) == 0) {
-                cluster.invariants().actions().consented(resource.id(), growth.getPartitions());
+                cluster.invariants().actions().consented(resource.name(), growth.getPartitions());
                 growth.setAcceptRemap(true);
             } else if (random.nextInt(4) > 0) { // otherwise it is refused
                 pause(resource.name());

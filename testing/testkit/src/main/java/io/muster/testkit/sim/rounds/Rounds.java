@@ -2,7 +2,6 @@ package io.muster.testkit.sim.rounds;
 
 import io.muster.config.BrokerKeys;
 import io.muster.config.ControllerKeys;
-import io.muster.controller.placement.election.Dormancy;
 import io.muster.controller.placement.rules.RecentFailures;
 import io.muster.controller.placement.rules.Rollout;
 import io.muster.log.v1.Record;
@@ -10,7 +9,7 @@ import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.CodeTags;
-import io.muster.testkit.invariant.FailureClass;
+import io.muster.testkit.invariant.Exemption;
 import io.muster.testkit.invariant.HandledWork;
 import io.muster.testkit.invariant.ReplicaLimits;
 import io.muster.testkit.sim.nemesis.FaultKind;
@@ -20,6 +19,7 @@ import io.muster.testkit.sim.node.SimBroker;
 import io.muster.testkit.sim.node.SimCluster;
 import io.muster.testkit.sim.node.SimNode;
 import io.muster.testkit.sim.node.SimSettings;
+import io.muster.testkit.sim.node.SimVoter;
 import io.muster.testkit.sim.work.SimApplication;
 import io.muster.testkit.sim.work.SimData;
 import io.muster.testkit.sim.world.DiskState;
@@ -137,6 +137,7 @@ public class Rounds {
                 cluster.invariants().batches(),
                 operator.answered(),
                 cluster.invariants().checks(),
+                cluster.invariants().exemptions(),
                 nemesis.faults(),
                 cluster.data().events(),
                 occurred());
@@ -222,17 +223,37 @@ public class Rounds {
         long refused = cluster.calls().refusedPrepares();
         long deadline = cluster.queue().nowNs() + REPAIR_SECONDS * SECOND;
         Optional<String> missing = cluster.invariants().notRepaired(live);
-        while (missing.isPresent() && cluster.queue().nowNs() < deadline) {
+        while (missing.isPresent() && (cluster.queue().nowNs() < deadline || awaitsReplacement(live, deadline))) {
             cluster.runFor(SECOND);
             missing = cluster.invariants().notRepaired(live);
         }
-        // A user's workload may have its reasons not to become ready.
-        boolean excused = cluster.calls().refusedPrepares() > refused;
+        boolean hasRefused = setup != null && cluster.calls().refusedPrepares() > refused;
         cluster.invariants()
                 .judge(
                         17,
-                        missing.isEmpty() || excused,
+                        missing.isEmpty() || cluster.invariants().excuses(Exemption.REFUSED_PREPARE, hasRefused),
                         "not repaired " + REPAIR_SECONDS + " s " + when + ": " + missing.orElse(""));
+    }
+
+    private boolean awaitsReplacement(Set<Integer> live, long deadlineNs) {
+        MetadataImage image = cluster.invariants().image();
+        SimVoter controller = cluster.controller();
+        return controller != null
+                && cluster.invariants()
+                        .excuses(
+                                Exemption.AWAITED_REPLACEMENT,
+                                live.stream()
+                                        .flatMap(id -> image.partitionsOn(id)
+                                                .filter(state -> !HandledWork.handles(image, id, state)))
+                                        .map(state -> controller
+                                                .unit()
+                                                .settings()
+                                                .duties()
+                                                .limits()
+                                                .replacementDelay()
+                                                .of(state.resource()))
+                                        .anyMatch(delay ->
+                                                cluster.queue().nowNs() < deadlineNs + delay.ms() * 1_000_000));
     }
 
     protected final void converge(String when) {
@@ -248,7 +269,7 @@ public class Rounds {
             }
             if (!operator.isReverting()) {
                 operator.uncordonAll();
-                operator.cancelDrainsOfLastCandidates();
+                operator.cancelDrainsWithoutSuccessor();
             }
             cluster.runFor(SECOND / 2);
             missing = missing();
@@ -260,18 +281,8 @@ public class Rounds {
         requireConverged(false, "not converged " + seconds + " s " + when + ": " + missing.orElse("it just has"));
     }
 
-    /** Invariant 12. A cluster that serves everything may still lack replicas, or have a move or an operation in progress. */
     private void requireConverged(boolean holds, String otherwise) {
-        boolean isOutage = !holds && !isServing();
-        cluster.invariants().judge(12, isOutage ? FailureClass.OUTAGE : FailureClass.OTHER, holds, () -> otherwise);
-    }
-
-    private boolean isServing() {
-        Survivors survivors = new Survivors(cluster);
-        return cluster.controller() != null
-                && survivors.partitions().stream()
-                        .allMatch(state -> survivors.isServed(state)
-                                || Dormancy.isDormant(cluster.invariants().image(), state));
+        cluster.invariants().judge(12, holds, otherwise);
     }
 
     private Optional<String> missing() {
@@ -305,10 +316,13 @@ public class Rounds {
         if (releaseParked()) {
             return Optional.of("partitions are still parked");
         }
-        Optional<String> missing = isBalanceDeferred()
-                ? cluster.invariants().notSettled(brokers)
-                : cluster.invariants().notConverged(brokers);
-        return missing.or(operator.runbook()::pending);
+        boolean isDeferred = isBalanceDeferred();
+        return cluster.invariants()
+                .notSettled(brokers)
+                .or(() -> cluster.invariants()
+                        .misplaced(brokers)
+                        .filter(_ -> !cluster.invariants().excuses(Exemption.AVOIDED_BROKER, isDeferred)))
+                .or(operator.runbook()::pending);
     }
 
     /** After a failure the controller leaves the partition and its broker out of balancing for a while, and then needs time for the moves. */
@@ -332,7 +346,14 @@ public class Rounds {
             cluster.invariants()
                     .judge(
                             12,
-                            cluster.calls().hasKilled(SimData.name(state)),
+                            cluster.calls().hasKilled(SimData.name(state))
+                                    || cluster.invariants()
+                                            .excuses(
+                                                    Exemption.DEATHS_IN_LEAD,
+                                                    cluster.calls().deathsInLead(SimData.name(state))
+                                                            >= cluster.settings()
+                                                                    .common()
+                                                                    .get(ControllerKeys.PARKING_OWNERS)),
                             () -> state + " is parked, and has killed no process");
         }
         operator.runbook().releaseParked();
@@ -387,7 +408,7 @@ public class Rounds {
                             "nothing happens and the log still grows, at offset " + now.nextOffset() + ": "
                                     + cluster.invariants().lastCause());
         }
-        if (batchesOfElections != turnsBefore) {
+        if (cluster.invariants().excuses(Exemption.YIELDED_ELECTION, batchesOfElections != turnsBefore)) {
             converge("between two turns of an election");
         }
         Optional<String> missing = missing();

@@ -1,5 +1,6 @@
 package io.muster.testkit.sim.rounds;
 
+import io.muster.logging.SafeLogger;
 import io.muster.task.Threads;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -56,7 +57,8 @@ public record Simulate(long firstSeed, long seeds, Duration each, int threads, R
                     for (long n = next.getAndIncrement();
                             n < seeds && begin.getAsBoolean() && goOn.getAsBoolean();
                             n = next.getAndIncrement()) {
-                        one(firstSeed + n, goOn, trace, adder);
+                        long seed = firstSeed + n;
+                        SafeLogger.quietly(() -> one(seed, goOn, trace, adder));
                         progress.ended(adder.summary());
                     }
                 }));

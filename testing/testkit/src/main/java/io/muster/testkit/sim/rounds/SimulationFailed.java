@@ -1,6 +1,5 @@
 package io.muster.testkit.sim.rounds;
 
-import io.muster.testkit.invariant.FailureClass;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,10 +38,6 @@ public final class SimulationFailed extends RuntimeException {
     /** The first sentence of the message: the violation. */
     public String what() {
         return String.valueOf(getCause() == null ? getMessage() : getCause().getMessage());
-    }
-
-    public FailureClass failureClass() {
-        return FailureClass.of(this);
     }
 
     /** The command that replays the run step by step. */

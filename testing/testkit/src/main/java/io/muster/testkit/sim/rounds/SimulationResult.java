@@ -1,5 +1,6 @@
 package io.muster.testkit.sim.rounds;
 
+import io.muster.testkit.invariant.Exemption;
 import io.muster.testkit.sim.nemesis.FaultKind;
 import io.muster.testkit.sim.work.DataEvent;
 import java.util.Collections;
@@ -17,6 +18,7 @@ import java.util.TreeMap;
  * @param offsets batches committed
  * @param answered answered requests of the operator
  * @param checks checks by number of the invariant
+ * @param exemptions how often each one has applied
  * @param faults faults by kind
  * @param data what happened to the data of durable partitions
  * @param occurred the features, faults and operator commands that had an effect
@@ -29,12 +31,14 @@ public record SimulationResult(
         long offsets,
         long answered,
         Map<Integer, Long> checks,
+        Map<Exemption, Long> exemptions,
         Map<FaultKind, Long> faults,
         Map<DataEvent, Long> data,
         Set<Enum<?>> occurred) {
     public SimulationResult {
         checks = Collections.unmodifiableMap(new TreeMap<>(checks));
         faults = Collections.unmodifiableMap(new TreeMap<>(faults));
+        exemptions = Collections.unmodifiableMap(new TreeMap<>(exemptions));
         occurred = Set.copyOf(occurred);
         data = Collections.unmodifiableMap(new TreeMap<>(data));
     }

@@ -1,6 +1,6 @@
 package io.muster.testkit.sim.rounds;
 
-import io.muster.testkit.invariant.FailureClass;
+import io.muster.testkit.invariant.Exemption;
 import io.muster.testkit.sim.nemesis.FaultKind;
 import io.muster.testkit.sim.work.DataEvent;
 import java.io.PrintWriter;
@@ -19,6 +19,7 @@ import java.util.TreeMap;
  * @param realSeconds how long it took
  * @param batches batches committed
  * @param checks checks by number of the invariant
+ * @param exemptions how often each one has applied
  * @param faults faults by kind
  * @param data what happened to the data of durable partitions
  * @param failures runs that failed, by seed
@@ -30,6 +31,7 @@ public record SimulationSummary(
         double realSeconds,
         long batches,
         Map<Integer, Long> checks,
+        Map<Exemption, Long> exemptions,
         Map<FaultKind, Long> faults,
         Map<DataEvent, Long> data,
         List<SimulationFailed> failures,
@@ -40,17 +42,12 @@ public record SimulationSummary(
         checks = Collections.unmodifiableMap(new TreeMap<>(checks));
         faults = Collections.unmodifiableMap(new TreeMap<>(faults));
         data = Collections.unmodifiableMap(new TreeMap<>(data));
+        exemptions = Collections.unmodifiableMap(new TreeMap<>(exemptions));
         failures = List.copyOf(failures);
     }
 
     public long faultCount() {
         return faults.values().stream().mapToLong(n -> n).sum();
-    }
-
-    public long failureCount(FailureClass failureClass) {
-        return failures.stream()
-                .filter(failure -> failure.failureClass() == failureClass)
-                .count();
     }
 
     /** Prints a table. */
@@ -64,16 +61,21 @@ public record SimulationSummary(
         }
         row(out, "checks", checks.values().stream().mapToLong(n -> n).sum());
         checks.forEach((number, n) -> row(out, "  of invariant " + number, n));
+        row(out, "exemptions", exemptions.values().stream().mapToLong(n -> n).sum());
+        for (Exemption exemption : Exemption.values()) {
+            out.printf(
+                    Locale.ROOT,
+                    "  %-24s %,14d  docs/%s%n",
+                    exemption.label(),
+                    exemptions.getOrDefault(exemption, 0L),
+                    exemption.promise());
+        }
         row(out, "faults", faultCount());
         faults.forEach((kind, n) -> row(out, "  " + kind.label(), n));
         pairs.print(out);
         row(out, "failures", failures.size());
-        for (FailureClass failureClass : FailureClass.values()) {
-            row(out, "  " + failureClass.label(), failureCount(failureClass));
-        }
         for (SimulationFailed failure : failures) {
             out.println("  seed " + failure.seed() + ": " + failure.what());
-            out.println("    class: " + failure.failureClass().label());
             out.println("    replay: " + failure.replayCommand());
         }
     }
@@ -90,6 +92,7 @@ public record SimulationSummary(
         private long batches;
         private PairCoverage pairs = PairCoverage.NONE;
         private final Map<Integer, Long> checks = new TreeMap<>();
+        private final Map<Exemption, Long> exemptions = new EnumMap<>(Exemption.class);
         private final Map<FaultKind, Long> faults = new EnumMap<>(FaultKind.class);
         private final Map<DataEvent, Long> data = new EnumMap<>(DataEvent.class);
         private final Map<Long, SimulationFailed> failures = new TreeMap<>();
@@ -101,6 +104,7 @@ public record SimulationSummary(
             batches += result.offsets();
             pairs = pairs.with(result.occurred());
             result.checks().forEach((number, n) -> checks.merge(number, n, Long::sum));
+            result.exemptions().forEach((exemption, n) -> exemptions.merge(exemption, n, Long::sum));
             result.faults().forEach((kind, n) -> faults.merge(kind, n, Long::sum));
             result.data().forEach((event, n) -> data.merge(event, n, Long::sum));
         }
@@ -117,6 +121,7 @@ public record SimulationSummary(
                     (System.nanoTime() - startNs) / 1e9,
                     batches,
                     checks,
+                    exemptions,
                     faults,
                     data,
                     List.copyOf(failures.values()),

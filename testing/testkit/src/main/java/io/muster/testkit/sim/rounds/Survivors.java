@@ -154,11 +154,15 @@ public final class Survivors {
         if (image().isParked(state.slot()) && cluster.calls().hasKilled(SimData.name(state))) {
             return Optional.of(NeedsOperator.PARKED);
         }
-        if (suitable(state).findAny().isEmpty()) {
+        // A leader hands over only to followers that can reach the minimum without it.
+        boolean isCutOff = state.leader() != PartitionState.NONE
+                && state.resource().isReplicated()
+                && cluster.data().faults().has(state.leader(), Defect.BROKEN_LINK);
+        if (suitable(state).count() < (isCutOff ? state.resource().minReady() : 1)) {
             return Optional.of(NeedsOperator.NO_SUITABLE_BROKER);
         }
         boolean hasData = state.resource().stateKind() != StateKind.STATE_DURABLE
-                || (healthyCopies(state) > 0 && !looksLost(state))
+                || healthyCopies(state) > 0
                 || canElectByPosition(state);
         return hasData ? Optional.empty() : Optional.of(NeedsOperator.NO_COMPLETE_COPY);
     }
@@ -222,22 +226,6 @@ public final class Survivors {
         return state.isWritten()
                 && lastComplete(state).noneMatch(copy -> files.hasData(SimData.name(state), copy.broker()))
                 && !lastComplete(state).allMatch(copy -> files.isDeclared(SimData.name(state), copy.broker()));
-    }
-
-    /** A partial list omits the last complete copies that run, and another replica is down or has files of its own. */
-    private boolean looksLost(PartitionState state) {
-        return !state.resource().isReplicated()
-                && lastComplete(state)
-                        .filter(copy -> cluster.node(copy.broker()).runs())
-                        .allMatch(copy -> state.isMissing(copy.broker()))
-                && cluster.data().files().isOmitted(SimData.name(state))
-                && Arrays.stream(state.replicas())
-                        .anyMatch(id -> !cluster.node(id).runs() || (!state.isMissing(id) && wasPrepared(state, id)));
-    }
-
-    private boolean wasPrepared(PartitionState state, int id) {
-        CallJournal.Entry calls = calls(state, id);
-        return calls != null && calls.wasPrepared();
     }
 
     /** Such a replica reports no position. Its broker runs, so the data oracle forbids discarding its writes. */

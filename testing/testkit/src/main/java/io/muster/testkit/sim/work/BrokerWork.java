@@ -8,6 +8,7 @@ import io.muster.agent.core.port.CallbackKind;
 import io.muster.agent.core.port.PreparationHandle;
 import io.muster.agent.core.port.ReleaseOutcome;
 import io.muster.agent.core.port.WorkerThreads;
+import io.muster.testkit.sim.world.SimProcess;
 import java.io.IOException;
 import java.util.SplittableRandom;
 import java.util.concurrent.CancellationException;
@@ -29,6 +30,7 @@ public abstract class BrokerWork {
         this.host = host;
         this.faults = faults;
         this.random = random;
+        host.process().on(SimProcess.Turn.KILLED, () -> journal.inLead().forEach(faults::countDeathInLead));
     }
 
     /** The agent makes a call. The call takes some time; its end is reported to {@link WorkHost#returned}. */

@@ -69,6 +69,7 @@ public final class CallFaults {
     private final Map<BiPredicate<Integer, Partition>, Runnable> failingPrepare = new LinkedHashMap<>();
     private final Map<Partition, IntConsumer> deadly = new HashMap<>();
     private final Set<Partition> killers = new HashSet<>();
+    private final Map<Partition, Integer> deathsInLead = new HashMap<>();
     private final Map<Block, Runnable> blocked = new HashMap<>();
     private final Map<BiPredicate<Integer, Partition>, Runnable> failingLead = new LinkedHashMap<>();
 
@@ -114,6 +115,15 @@ public final class CallFaults {
     /** True if {@link #crashInLead} has ever hit the partition. */
     public boolean hasKilled(Partition partition) {
         return killers.contains(partition);
+    }
+
+    void countDeathInLead(Partition partition) {
+        deathsInLead.merge(partition, 1, Integer::sum);
+    }
+
+    /** How many processes have died, for whatever reason, while {@code lead} of the partition ran. */
+    public int deathsInLead(Partition partition) {
+        return deathsInLead.getOrDefault(partition, 0);
     }
 
     /** True if some call of the broker for this partition would throw, hang or crash. */

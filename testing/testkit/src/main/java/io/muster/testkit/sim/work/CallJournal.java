@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What the application of one process knows about its replicas, from its own calls alone. Not thread-safe. */
@@ -44,11 +45,6 @@ public final class CallJournal {
 
         public boolean isPrepared() {
             return prepared;
-        }
-
-        /** True if a {@code prepare} has succeeded in this process, even if a later one has not. */
-        public boolean wasPrepared() {
-            return wasPrepared;
         }
 
         /** True if a {@code prepare} has begun in this process and none has succeeded, or if a {@code drop} is running. */
@@ -92,6 +88,13 @@ public final class CallJournal {
 
     public Entry of(Partition partition) {
         return entries.computeIfAbsent(partition, unused -> new Entry());
+    }
+
+    Stream<Partition> inLead() {
+        return entries.values().stream()
+                .flatMap(entry -> Stream.ofNullable(entry.running))
+                .filter(running -> running.kind() == CallbackKind.LEAD)
+                .map(Callback::partition);
     }
 
     /** True if a failed call has not been retried successfully yet. */

@@ -1,5 +1,6 @@
 package io.muster.testkit.sim.work;
 
+import io.muster.logging.SafeLogger;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +20,7 @@ final class Fiber {
     void start(Runnable code) {
         Thread.ofVirtual().name("muster-simulated-job").start(() -> {
             try {
-                code.run();
+                SafeLogger.quietly(code);
             } catch (Throwable e) {
                 failure = e;
             } finally {

@@ -137,11 +137,12 @@ final class KeyedSteps {
         /** The workload catches what a step throws, so the verdict is an event of its own. */
         private void step(String key, Ownership ownership) {
             Fiber fiber = Objects.requireNonNull(current);
-            int number = Routes.partitionOf(
-                    key.getBytes(StandardCharsets.UTF_8), ownership.resource().partitions());
+            int count = ownership.resource().partitions(); // none once it is deleted
             boolean isRight = busy.add(key)
                     && members.contains(key)
-                    && number == ownership.partition().number();
+                    && (count == 0
+                            || Routes.partitionOf(key.getBytes(StandardCharsets.UTF_8), count)
+                                    == ownership.partition().number());
             features.use(SimFeature.KEYED_WORK);
             Runnable ends = actions.observe(
                     Objects.requireNonNull(granted.get(ownership.partition().number())));

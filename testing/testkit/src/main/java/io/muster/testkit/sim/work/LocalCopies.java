@@ -10,6 +10,7 @@ import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
+import io.muster.testkit.invariant.Exemption;
 import io.muster.testkit.invariant.HandledWork;
 import io.muster.testkit.invariant.Invariants;
 import io.muster.testkit.sim.world.SimProcess;
@@ -234,12 +235,10 @@ final class LocalCopies {
         if (data == null) {
             return;
         }
-        // After the loss of a disk, the copy that made this one needless may be gone.
-        boolean isLast =
-                data.isWritten() && !data.isDamaged() && data.completeCopies().equals(List.of(me));
+        boolean isLast = data.isWritten() && data.completeCopies().equals(List.of(me));
         invariants.judge(
                 15,
-                !isLast,
+                !isLast || invariants.excuses(Exemption.FAULT_AFTER_REMOVAL, data.isDamaged()),
                 () -> "the last complete copy is dropped: " + partition + " on broker " + me + "; the metadata has "
                         + Objects.toString(describe(partition), "no such partition"));
         if (data.delete(me)) {

@@ -1,13 +1,16 @@
 package io.muster.testkit.sim.work;
 
 import io.muster.agent.Partition;
+import io.muster.log.v1.OperationKind;
+import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.broker.Broker;
+import io.muster.testkit.invariant.Exemption;
 import io.muster.testkit.invariant.Invariants;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.IntPredicate;
 
 /**
  * The copies with acknowledged writes that the current log knows nothing of, after a restore or a reformat. The store names its files by
@@ -41,7 +44,9 @@ final class LostHistory {
 
     /** The name now belongs to a resource without state, so its files count as caches. */
     void removeNamed(String resource) {
-        copies.values().forEach(same -> same.removeIf(copy -> copy.resource().equals(resource)));
+        copies.values()
+                .forEach(same -> same.removeIf(copy -> invariants.excuses(
+                        Exemption.STATELESS_NAMESAKE, copy.resource().equals(resource))));
     }
 
     void checkUntouched(int broker, Partition partition, String verb) {
@@ -54,11 +59,19 @@ final class LostHistory {
         }
     }
 
-    /** @param isRegistered whether the controller knows of a broker, and so can ask it */
-    void checkCreation(Partition created, IntPredicate isRegistered) {
+    /** The controller can ask only the brokers that are registered in {@code image}. */
+    void checkCreation(Partition created, MetadataImage image) {
         copies.forEach((broker, same) -> invariants.judge(
                 22,
-                !isRegistered.test(broker) || same.stream().noneMatch(copy -> isSameName(copy, created)),
+                image.broker(broker).isEmpty()
+                        || same.stream().noneMatch(copy -> isSameName(copy, created))
+                        || invariants.excuses(
+                                Exemption.REMOVED_HOLDER,
+                                image.broker(broker)
+                                        .filter(Broker::isFenced)
+                                        .flatMap(_ -> image.operations().openOn(broker))
+                                        .filter(open -> open.getKind() == OperationKind.REMOVE)
+                                        .isPresent()),
                 () -> created + " starts empty, although broker " + broker
                         + " has acknowledged writes of it that the log has lost"));
     }

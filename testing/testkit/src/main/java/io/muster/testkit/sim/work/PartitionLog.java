@@ -1,6 +1,7 @@
 package io.muster.testkit.sim.work;
 
 import io.muster.agent.Partition;
+import io.muster.testkit.invariant.Exemption;
 import io.muster.testkit.invariant.Invariants;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -194,25 +195,24 @@ final class PartitionLog implements StoredPartition {
     void truncate(int machine, int end) {
         List<Write> log = open(machine);
         List<Write> tail = log.subList(end, log.size());
-        checkHeldElsewhere(machine, tail, "truncates");
+        checkHeldElsewhere(machine, tail, "truncates", false);
         tail.clear();
     }
 
     /** Invariant 22. A fault may have destroyed the other copies after the drop was decided. */
     void drop(int machine) {
-        if (!damaged) {
-            checkHeldElsewhere(machine, read(machine), "drops");
-        }
+        checkHeldElsewhere(machine, read(machine), "drops", damaged);
         logs.remove(machine);
     }
 
-    private void checkHeldElsewhere(int machine, List<Write> destroyed, String verb) {
+    private void checkHeldElsewhere(int machine, List<Write> destroyed, String verb, boolean isAfterFault) {
         destroyed.stream()
                 .filter(this::mustSurvive)
                 .reduce((first, second) -> second)
                 .ifPresent(write -> invariants.judge(
                         22,
-                        logs.keySet().stream().anyMatch(other -> other != machine && write.isIn(read(other))),
+                        logs.keySet().stream().anyMatch(other -> other != machine && write.isIn(read(other)))
+                                || invariants.excuses(Exemption.FAULT_AFTER_REMOVAL, isAfterFault),
                         () -> "broker " + machine + " " + verb + " the last copy of the acknowledged " + write + " of "
                                 + partition));
     }

@@ -11,12 +11,14 @@ import io.muster.controller.decide.checkpoint.SaveCheckpoints;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.log.v1.CheckpointsRecord;
+import io.muster.log.v1.OwnershipMode;
 import io.muster.log.v1.Record;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.resource.Resource;
 import io.muster.rpc.v1.CheckpointSave;
+import io.muster.testkit.invariant.Exemption;
 import io.muster.testkit.invariant.Invariants;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -49,6 +51,7 @@ public final class SimCheckpoints {
         private final Ownership owner;
         private Outcome outcome = Outcome.OPEN;
         private boolean isCommitted;
+        private boolean wasRefusedAtOnce;
 
         Save(int number, Ownership owner) {
             this.number = number;
@@ -115,6 +118,14 @@ public final class SimCheckpoints {
         return isSaving;
     }
 
+    /** True if the last save of an ownership on the broker has no result yet. */
+    public boolean awaitsResult(int broker, Partition partition) {
+        return lastSaves.values().stream()
+                .anyMatch(save -> save.outcome == Outcome.OPEN
+                        && save.owner.nodeId() == broker
+                        && save.owner.partition().equals(partition));
+    }
+
     /** A restore or a recovery rewinds the checkpoints to those of {@code first}. */
     public void beginGeneration(MetadataImage first) {
         histories.clear();
@@ -153,6 +164,7 @@ public final class SimCheckpoints {
         isSaving = true;
         ownership.saveCheckpoint(value).whenComplete((done, error) -> ended(save, error));
         isSaving = false;
+        save.wasRefusedAtOnce = save.outcome == Outcome.NOT_STORED;
     }
 
     /** A controller may reject a first or larger value if its quota is full. */
@@ -185,7 +197,7 @@ public final class SimCheckpoints {
             boolean isDocumented = failure.code() == ErrorCode.FAILED_PRECONDITION
                     && rejectable.getOrDefault(save.owner, NONE) >= save.number;
             require(
-                    save.outcome == Outcome.UNKNOWN || isDocumented,
+                    save.outcome == Outcome.UNKNOWN || invariants.excuses(Exemption.FULL_QUOTA, isDocumented),
                     () -> "no documented reason to reject " + save + ": " + failure.getMessage());
         } else {
             save.outcome = cause instanceof NotOwnerException ? Outcome.NOT_STORED : Outcome.STORED;
@@ -265,17 +277,21 @@ public final class SimCheckpoints {
 
         // A release that outlasts the gap ends under a new lease.
         boolean hasLapsed = how == ReleaseOutcome.LAPSED || host.exitsWithoutLease();
-        boolean isAwaited = invariants
+        PartitionState state = invariants
                 .image()
                 .partition(
                         ownership.partition().resourceId(),
                         ownership.partition().number())
-                .filter(state -> state.leaderEpoch() == ownership.epoch())
-                .filter(state -> hasLapsed
-                        ? state.leader() == broker && !host.isLeaving() && !host.hasWithdrawn(ownership.partition())
-                        : state.leader() == broker || state.releasing() == broker)
-                .isPresent();
-        if (last != null && !last.isCommitted && isAwaited) {
+                .filter(now -> now.leaderEpoch() == ownership.epoch() && now.owner() == broker)
+                .orElse(null);
+        if (last == null || last.isCommitted || state == null) {
+            return;
+        }
+        boolean isLeft = state.leader() != broker || host.isLeaving() || host.hasWithdrawn(ownership.partition());
+        boolean isOverrun =
+                hasLapsed && last.wasRefusedAtOnce && state.resource().ownership() == OwnershipMode.TOKEN_FENCED;
+        if (!invariants.excuses(Exemption.SAVE_AFTER_LAPSE, hasLapsed && isLeft)
+                && !invariants.excuses(Exemption.OVERRUN, isOverrun)) {
             // Stages complete on another thread.
             host.process()
                     .after(

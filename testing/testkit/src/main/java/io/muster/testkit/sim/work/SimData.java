@@ -15,6 +15,7 @@ import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.resource.Resource;
+import io.muster.testkit.invariant.Exemption;
 import io.muster.testkit.invariant.Invariants;
 import io.muster.testkit.sim.world.SimDisk;
 import io.muster.testkit.sim.world.SimMachine;
@@ -154,7 +155,7 @@ public final class SimData {
             cloned.add(broker);
         }
         boolean declares = features.has(SimFeature.STORED_PARTITIONS) && machine.id() == broker;
-        List<Partition> stored = declares ? files.declare(broker) : List.of();
+        List<Partition> stored = declares ? files.visible(broker) : List.of();
         if (features.has(SimFeature.STORED_PARTITIONS)) {
             lostHistory.retain(broker, stored);
         }
@@ -171,9 +172,7 @@ public final class SimData {
         OptionalLong logId = declares && stored.isEmpty()
                 ? OptionalLong.empty()
                 : machine.disk().dataLogId();
-        CreatedFiles created = declares && files.declaresCompleteLists()
-                ? new SimCreatedFiles(machine.disk().createdFiles())
-                : CreatedFiles.UNTRACKED;
+        CreatedFiles created = declares ? new SimCreatedFiles(machine.disk().createdFiles()) : CreatedFiles.UNTRACKED;
         return new LocalData(
                 dataId(machine.id()),
                 stored,
@@ -337,7 +336,7 @@ public final class SimData {
         lostHistory.clear();
         forEachWrittenCopy((partition, id) -> {
             if (image.partition(partition.resourceId(), partition.number()).isEmpty()
-                    && !isNotKept.test(partition, id)) {
+                    && !invariants.excuses(Exemption.UNFINISHED_COPY, isNotKept.test(partition, id))) {
                 keep(partition, id);
             }
         });
@@ -345,7 +344,8 @@ public final class SimData {
 
     /** Only an inventory keeps a copy, and only one that its broker declares. */
     private void keep(Partition partition, int broker) {
-        if (files.isDeclared(partition, broker) && !cloned.contains(broker)) {
+        if (!invariants.excuses(
+                Exemption.UNLISTED_COPY, !files.isDeclared(partition, broker) || cloned.contains(broker))) {
             lostHistory.add(broker, partition);
         }
     }
@@ -355,7 +355,7 @@ public final class SimData {
         beforeReformat = Set.copyOf(all.keySet());
         lostHistory.clear();
         forEachWrittenCopy((partition, id) -> {
-            if (!cloned.contains(id) && files.isAssumed(partition, id)) {
+            if (files.isAssumed(partition, id) && !invariants.excuses(Exemption.UNREPORTED_LOSS, cloned.contains(id))) {
                 lostHistory.add(id, partition);
             }
         });
@@ -401,8 +401,7 @@ public final class SimData {
                 continue;
             }
             if (before == null && beforeReformat == null) {
-                lostHistory.checkCreation(
-                        name(either), id -> applied.before().broker(id).isPresent());
+                lostHistory.checkCreation(name(either), applied.before());
             }
             if (before == null || after == null) {
                 // A deletion; or a creation, which after a restore may repeat that of a partition on an unknown broker.
@@ -457,14 +456,18 @@ public final class SimData {
                         ? logs.of(partition).betterThan(holder)
                         : completeCopies(after))
                 .stream()
-                        .filter(id ->
-                                files.isAssumed(partition, id) && !cloned.contains(id) && !cloned.contains(holder))
+                        .filter(id -> !invariants.excuses(Exemption.MISSING_FILE, !files.isAssumed(partition, id)))
+                        .filter(id -> !invariants.excuses(
+                                Exemption.UNREPORTED_LOSS, cloned.contains(id) || cloned.contains(holder)))
                         .toList();
         IntPredicate isAway = id -> !after.hasReplica(id)
                 && image.broker(id)
                         .filter(broker -> broker.inventory().getGeneration() == Generation.of(image.nextOffset()))
                         .isEmpty();
-        invariants.judge(22, better.stream().allMatch(isAway::test), () -> staleElection(after, better));
+        invariants.judge(
+                22,
+                better.stream().allMatch(id -> invariants.excuses(Exemption.ABSENT_SINCE_RESTORE, isAway.test(id))),
+                () -> staleElection(after, better));
         better.forEach(id -> keep(partition, id));
         giveUp(after, applied.offset());
     }
@@ -476,31 +479,47 @@ public final class SimData {
         if (circumstances.acceptsLoss(applied, before, after) && !(isUnconfirmed && isReadySetComplete(after))) {
             data.giveUp();
         } else if (isUnconfirmed || Circumstances.isElectionWithoutReady(applied, before, after)) {
-            // An application that buffers its writes accepts the loss of those that only a dropped replica has flushed.
-            boolean isRestart = !isUnconfirmed && data.hasLostTail(after.leader());
-            // Without positions, only a list shows that the chosen replica is worse than another.
-            boolean needsList = isUnconfirmed || isRestart || data.isMissing(after.leader());
-            List<Integer> complete = Stream.concat(data.completeCopies().stream(), data.hiddenCompleteCopies().stream())
-                    .filter(id -> !needsList
-                            || (!isUnconfirmed && isKnownToBeHidden(data, before, id))
-                            || (files.isAssumed(name(after), id)
-                                    && data.isComplete(id)
-                                    && (isUnconfirmed || before.hasReplica(id))))
-                    .filter(id -> !before.isMissing(after.leader()) || !isRegistering(applied.before(), id))
-                    .toList();
-            if (after.leader() != NONE
-                    && !data.isComplete(after.leader())
-                    && !isHiddenUnreported(applied.before(), data, after.leader())
-                    && (before.isMissing(after.leader()) || !hasLostCopy(applied, data, after.leader()))) {
-                invariants.judge(22, complete.isEmpty(), () -> staleElection(after, complete));
-            }
-            if (after.leader() != NONE && complete.isEmpty() && !data.isComplete(after.leader())) {
-                data.giveUp();
+            if (after.leader() != NONE && !data.isComplete(after.leader())) {
+                checkStaleElection(data, before, after, applied);
             }
         } else if (data.isWritten()) {
             checkRemembered(data, before, after, applied);
             checkNewlyReady(data, before, after, applied);
         }
+    }
+
+    private void checkStaleElection(PartitionData data, PartitionState before, PartitionState after, Applied applied) {
+        int leader = after.leader();
+        List<Integer> better = Stream.concat(data.completeCopies().stream(), data.hiddenCompleteCopies().stream())
+                .filter(id -> !isExcused(id, data, before, after, applied))
+                .toList();
+        invariants.judge(
+                22,
+                better.isEmpty()
+                        || invariants.excuses(
+                                Exemption.UNREPORTED_LOSS,
+                                isHiddenUnreported(applied.before(), data, leader)
+                                        || (!before.isMissing(leader) && hasLostCopy(applied, data, leader))),
+                () -> staleElection(after, better));
+        if (better.isEmpty()) {
+            data.giveUp();
+        }
+    }
+
+    /** True if Muster could not have known of the broker's better copy. Without positions, only a list shows that the chosen one is worse. */
+    private boolean isExcused(
+            int id, PartitionData data, PartitionState before, PartitionState after, Applied applied) {
+        if (invariants.excuses(
+                Exemption.UNREPORTED_LOSS, before.isMissing(after.leader()) && isRegistering(applied.before(), id))) {
+            return true;
+        }
+        boolean isUnconfirmed = Generation.isUnconfirmed(before, applied.offset());
+        boolean needsList = isUnconfirmed || data.hasLostTail(after.leader()) || data.isMissing(after.leader());
+        if (!needsList || (!isUnconfirmed && isKnownToBeHidden(data, before, id))) {
+            return false;
+        }
+        return invariants.excuses(Exemption.MISSING_FILE, !files.isAssumed(name(after), id) || !data.isComplete(id))
+                || invariants.excuses(Exemption.UNLISTED_COPY, !isUnconfirmed && !before.hasReplica(id));
     }
 
     /** True if the broker's complete copy was hidden only after its registered process had seen it. The next one reports it as missing. */
@@ -511,9 +530,9 @@ public final class SimData {
                         .isPresent();
     }
 
-    /** True if a complete list omits a last complete replica whose files still exist. */
+    /** True if a list omits a last complete replica whose files still exist. */
     private boolean isKnownToBeHidden(PartitionData data, PartitionState state, int broker) {
-        return files.declaresCompleteLists()
+        return features.has(SimFeature.STORED_PARTITIONS)
                 && data.isHidden(broker)
                 && state.isMissing(broker)
                 && !cloned.contains(broker);
@@ -567,21 +586,24 @@ public final class SimData {
                         .anyMatch(id -> data.isComplete(id)
                                 && !Circumstances.isGivenUp(applied.before(), id)
                                 && !hasLostCopy(applied, data, id))
-                && Arrays.stream(kept)
-                        .noneMatch(id -> data.isComplete(id) || (anyReady && hasLostCopy(applied, data, id)));
+                && Arrays.stream(kept).noneMatch(data::isComplete);
         invariants.judge(
                 15,
-                !forgotten,
+                !forgotten
+                        || invariants.excuses(
+                                Exemption.UNREPORTED_LOSS,
+                                anyReady && Arrays.stream(kept).anyMatch(id -> hasLostCopy(applied, data, id))),
                 () -> "the last complete copy is forgotten at offset " + applied.offset() + ": brokers "
                         + data.completeCopies() + " have one, and " + before + " became " + after);
     }
 
     private void checkNewlyReady(PartitionData data, PartitionState before, PartitionState after, Applied applied) {
         for (int id : after.readyBrokers()) {
-            if (!before.isReady(id) && !hasLostCopy(applied, data, id)) {
+            if (!before.isReady(id)) {
                 invariants.judge(
                         16,
-                        data.isComplete(id),
+                        data.isComplete(id)
+                                || invariants.excuses(Exemption.UNREPORTED_LOSS, hasLostCopy(applied, data, id)),
                         () -> "a stale replica became ready without an unclean election at offset " + applied.offset()
                                 + ": " + data.describe(id) + " of " + after);
             }

@@ -22,10 +22,6 @@ public enum SimFeature {
     DATA_IDS,
     /** A broker has declared stored partitions at its start. */
     STORED_PARTITIONS,
-    /** It has left out a partition that it stores. */
-    PARTIAL_LISTS,
-    /** It has left out an empty partition, because it creates files at the first write. */
-    LAZY_FILES,
     /** A broker has kept a copy that a restore has forgotten. */
     FORGOTTEN_COPIES,
     /** One of the declared partitions was not assigned to its broker. */

@@ -34,41 +34,15 @@ public final class SimFiles {
                 .toList();
     }
 
-    /** The list of stored partitions. A partial one is not declared as complete. */
-    List<Partition> declare(int broker) {
-        for (Partition partition : visible(broker)) {
-            features.useIf(isOmitted(partition), SimFeature.PARTIAL_LISTS);
-            features.useIf(!isOmitted(partition) && !isDeclared(partition, broker), SimFeature.LAZY_FILES);
-        }
-        return visible(broker).stream()
-                .filter(partition -> isDeclared(partition, broker))
-                .toList();
-    }
-
-    /** True if the application uses {@code DataDirectory.storedExactly}, which it does whenever its lists allow it. */
-    boolean declaresCompleteLists() {
-        return features.has(SimFeature.STORED_PARTITIONS)
-                && !features.has(SimFeature.PARTIAL_LISTS)
-                && !features.has(SimFeature.LAZY_FILES);
-    }
-
-    /** A partial list omits the same third of the partitions on every broker. */
-    public boolean isOmitted(Partition partition) {
-        return features.has(SimFeature.PARTIAL_LISTS) && (partition.resourceId() + partition.number()) % 3 == 0;
-    }
-
     /** True if the application has a list of its partitions, and would put this copy on it. */
     public boolean isDeclared(Partition partition, int broker) {
         return features.has(SimFeature.STORED_PARTITIONS) && isAssumed(partition, broker);
     }
 
-    /** True if Muster takes the copy to exist after a restart: the application sees it, and has no list that omits it. */
+    /** True if Muster takes the copy to exist after a restart, because the application sees it. */
     public boolean isAssumed(Partition partition, int broker) {
         StoredPartition stored = partitions.get(partition);
-        return stored != null
-                && stored.hasCopy(broker)
-                && (!features.has(SimFeature.STORED_PARTITIONS)
-                        || (!isOmitted(partition) && (stored.hasData(broker) || !features.has(SimFeature.LAZY_FILES))));
+        return stored != null && stored.hasCopy(broker);
     }
 
     public boolean hasData(Partition partition, int broker) {

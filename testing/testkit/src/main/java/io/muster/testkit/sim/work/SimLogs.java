@@ -7,6 +7,7 @@ import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
+import io.muster.testkit.invariant.Exemption;
 import io.muster.testkit.invariant.Invariants;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -141,20 +142,7 @@ public final class SimLogs {
         if (circumstances.acceptsLoss(applied, before, after)) {
             log.giveUp(applied.offset());
         } else if (isGranted && (isUnclean || Generation.isUnconfirmed(before, applied.offset()))) {
-            // An application that buffers its writes accepts the loss of those that only an absent, stale replica has
-            // flushed.
-            boolean isRestart = log.hasLostTail() && !Generation.isUnconfirmed(before, applied.offset());
-            PartitionState led = lastLed.getOrDefault(SimData.name(before), before);
-            checkBestCopy(
-                    log,
-                    after,
-                    id -> (!isRestart
-                                    || led.isComplete(id)
-                                    || (before.hasReplica(id)
-                                            && !circumstances.silent().contains(id)))
-                            && (Generation.isUnconfirmed(before, applied.offset())
-                                    ? !log.isHidden(id) && isAssumed.test(SimData.name(after), id)
-                                    : !log.isHidden(id) || showsHiddenFiles(log, before, after.leader())));
+            checkBestCopy(log, after, id -> !isExcused(id, before, after, applied, circumstances));
         } else if (isGranted && before.leaderEpoch() > 0) {
             invariants.judge(
                     20, before.isComplete(after.leader()), () -> after + " was granted without an unclean election");
@@ -163,6 +151,27 @@ public final class SimLogs {
             }
         }
         checkReadySet(after);
+    }
+
+    /** True if Muster could not have known of the broker's better copy. */
+    private boolean isExcused(
+            int id, PartitionState before, PartitionState after, Applied applied, Circumstances circumstances) {
+        Partition partition = SimData.name(after);
+        PartitionLog log = of(partition);
+        if (invariants.excuses(Exemption.UNREPORTED_LOSS, isDisplaced(id))) {
+            return true;
+        }
+        if (Generation.isUnconfirmed(before, applied.offset())) {
+            return invariants.excuses(Exemption.MISSING_FILE, log.isHidden(id) || !isAssumed.test(partition, id));
+        }
+        boolean reports = before.hasReplica(id) && !circumstances.silent().contains(id);
+        return invariants.excuses(
+                        Exemption.UNFLUSHED_WRITE,
+                        log.hasLostTail()
+                                && !reports
+                                && !lastLed.getOrDefault(partition, before).isComplete(id))
+                || invariants.excuses(
+                        Exemption.MISSING_FILE, log.isHidden(id) && !showsHiddenFiles(log, before, after.leader()));
     }
 
     /** True if Muster can tell that a file is missing, and not unwritten or unflushed. */
@@ -194,10 +203,8 @@ public final class SimLogs {
     private void checkBestCopy(PartitionLog log, PartitionState granted, Predicate<Integer> counts) {
         LocalLogs leader = registered(granted.leader(), log);
         if (leader != null && !log.isComplete(leader.machine())) {
-            List<Integer> better = log.betterThan(leader.machine()).stream()
-                    .filter(counts)
-                    .filter(id -> !isDisplaced(id))
-                    .toList();
+            List<Integer> better =
+                    log.betterThan(leader.machine()).stream().filter(counts).toList();
             invariants.judge(22, better.isEmpty(), () -> SimData.staleElection(granted, better));
             log.giveUp(granted.leaderEpoch());
         }
@@ -222,12 +229,15 @@ public final class SimLogs {
         PartitionLog log = of(SimData.name(state));
         for (int id : state.brokersIn(state.readyMask() | state.eligibleMask())) {
             LocalLogs process = registered(id, log);
-            // Without a list, missing files show only when the log is opened.
-            if (process != null && (!log.isHidden(id) || features.has(SimFeature.STORED_PARTITIONS))) {
+            if (process != null) {
                 Optional<PartitionLog.Write> lacking = log.lacking(process.machine(), Long.MAX_VALUE);
                 invariants.judge(
                         20,
-                        lacking.isEmpty(),
+                        // Without a list, missing files show only when the log is opened.
+                        lacking.isEmpty()
+                                || invariants.excuses(
+                                        Exemption.UNREPORTED_LOSS,
+                                        log.isHidden(id) && !features.has(SimFeature.STORED_PARTITIONS)),
                         () -> "broker " + id + " of " + state + " lacks the acknowledged " + lacking.orElseThrow());
             }
         }
