@@ -1,7 +1,17 @@
 #!/usr/bin/env bash
 # Starts three nodes with 300 customers, kills the node that runs the timer route, and shows where the work goes.
+#
+#   ./run.sh --benchmark   measures failovers beside ZooKeeper's instead; needs an otherwise idle machine
 set -euo pipefail
 cd "$(dirname "$0")"
+
+if [[ $* == --benchmark ]]; then
+    mvn -B -q test-compile dependency:build-classpath -Dmdep.outputFile=target/classpath.txt
+    exec java -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp "target/test-classes:$(<target/classpath.txt)" service.Benchmark
+elif (($#)); then
+    echo "Usage: ./run.sh [--benchmark]" >&2
+    exit 2
+fi
 dir=target/run
 small=(-Xmx300m -XX:+UseSerialGC -XX:TieredStopAtLevel=1) # starts sooner; leave it out in production
 
