@@ -17,6 +17,7 @@ import io.muster.testkit.sim.node.SimVoter;
 import io.muster.testkit.sim.rounds.Incident;
 import io.muster.testkit.sim.rounds.NeedsOperator;
 import io.muster.testkit.sim.rounds.Survivors;
+import io.muster.testkit.sim.work.JobRuns;
 import io.muster.testkit.sim.work.SimData;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -141,7 +142,8 @@ final class HealingOracle {
 
     /** It waits for a guarded action until an operator fences the broker, so the bounds count from then. */
     private boolean awaitsHungAction(PartitionState state) {
-        SimBroker owner = ownerOfLeased(state);
+        boolean keepsRun = cluster.liveBrokers().contains(state.leader()) && JobRuns.runsActions(SimData.name(state));
+        SimBroker owner = keepsRun ? cluster.node(state.leader()).broker() : ownerOfLeased(state);
         return incidents.contains(Incident.HUNG_GUARDED_ACTION)
                 && owner != null
                 && !fenced.contains(state.owner())

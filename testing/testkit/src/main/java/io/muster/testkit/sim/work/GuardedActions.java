@@ -52,7 +52,7 @@ final class GuardedActions {
                     open.clear();
                 },
                 () -> {});
-        if (ownership.partition().number() % 2 == 1) {
+        if (JobRuns.runsActions(ownership.partition())) {
             open.add(0, JobPort.of(ownership).addRun(reason -> host.process().after(0, ends))::close);
         }
         host.process().after(ns, ends);

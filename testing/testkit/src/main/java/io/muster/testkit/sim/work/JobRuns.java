@@ -32,6 +32,11 @@ public final class JobRuns {
         return (partition.resourceId() + partition.number()) % 5 == 0;
     }
 
+    /** True if the long guarded actions of the partition are periodic runs. */
+    public static boolean runsActions(Partition partition) {
+        return partition.number() % 2 == 1;
+    }
+
     void ended(Partition partition, long nowNs, int left) {
         itemsLeft.put(new Run(partition, Instant.EPOCH.plusNanos(nowNs)), left);
         if (left > 0) {
