@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.camel.CamelContext;
 import org.apache.camel.builder.RouteBuilder;
@@ -43,8 +42,8 @@ final class BenchmarkNode {
         service.setId("node-" + ProcessHandle.current().pid());
         service.setNodes(servers);
         service.setBasePath("/camel");
-        service.setSessionTimeout(Benchmark.SESSION_MS, TimeUnit.MILLISECONDS);
-        service.setConnectionTimeout(Benchmark.SESSION_MS, TimeUnit.MILLISECONDS);
+        service.setSessionTimeout(Benchmark.SESSION_MS);
+        service.getConfiguration().setConnectionTimeout(Benchmark.SESSION_MS);
         return service;
     }
 
