@@ -28,6 +28,7 @@ import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.resource.Resource;
 import io.muster.rpc.v1.Heartbeat;
+import io.muster.rpc.v1.ReplicaStatus;
 import io.muster.rpc.v1.StartOperationRequest;
 import io.muster.testkit.sim.node.ClusterShape;
 import io.muster.testkit.sim.node.PlantedBugs;
@@ -86,12 +87,24 @@ class HealingSimulationTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"HUNG_LEAD", "HUNG_RELEASE", "HUNG_GUARDED_ACTION"})
+    @EnumSource(names = {"HUNG_LEAD", "HUNG_RELEASE"})
     void aCallHasNoDeadline(Incident incident) {
         assertCaught(
                 "not served",
                 incident,
                 heartbeats(heartbeat -> heartbeat.clearFailedLeads().clearBecameUnready()));
+    }
+
+    /** The next owner waits for a guarded action until a fence, so an operator must be told. */
+    @Test
+    void aHungActionIsNotReported() {
+        assertCaught("health does not name the broker to fence", Incident.HUNG_GUARDED_ACTION, heartbeats(heartbeat -> {
+            if (heartbeat.hasStatus()) {
+                heartbeat.getStatusBuilder().getReplicasBuilderList().stream()
+                        .filter(update -> update.getState() == ReplicaStatus.State.RELEASING)
+                        .forEach(update -> update.setError("planted"));
+            }
+        }));
     }
 
     /** 40 s for each incident, 30 s for {@code lead}, and twice the 300 s of {@code prepare}. */
