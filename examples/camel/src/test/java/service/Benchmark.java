@@ -22,15 +22,13 @@ import java.util.stream.IntStream;
 import org.apache.curator.test.InstanceSpec;
 import org.apache.curator.test.TestingServer;
 
-/** Prints the table "Camel, keys and names" of docs/benchmarks.md. Not thread-safe. */
+/** Prints the table "Camel and keys" of docs/benchmarks.md. Not thread-safe. */
 final class Benchmark implements AutoCloseable {
     static final int SESSION_MS = 3_000;
 
     private static final int RUNS = 3;
     private static final int ZOOKEEPER_TICK_MS = 50;
     private static final long SETTLE_MS = 4_000;
-    private static final Duration IDLE = Duration.ofSeconds(8);
-    private static final int NAMES_PER_NODE = 666;
 
     /** A process, and the first and the last number that it has printed since {@link #forget}. */
     private static final class Node {
@@ -93,15 +91,6 @@ final class Benchmark implements AutoCloseable {
         row("a route's gap after kill -9, against ZooKeeper, ms", onMuster[0], onZooKeeper[0]);
         row("a route's gap after SIGTERM, against ZooKeeper, ms", onMuster[1], onZooKeeper[1]);
         row("the failover of 100,000 keys, against 100, ms", keyFailovers(100_000), keyFailovers(100));
-        try (Benchmark cluster = new Benchmark(members("names", ""))) {
-            double[] without = cluster.idleAfterNames(0);
-            for (Node node : cluster.nodes.values()) {
-                node.process.outputWriter().append(NAMES_PER_NODE + "\n").flush();
-            }
-            row(
-                    "three idle nodes with 1,998 dormant names, against none, % of one core",
-                    cluster.idleAfterNames(NAMES_PER_NODE), without);
-        }
     }
 
     /** The arguments of three voters that have a new cluster. */
@@ -169,23 +158,6 @@ final class Benchmark implements AutoCloseable {
         double tookMs = (System.nanoTime() - beganNs) / 1e6;
         start(victim);
         return tookMs;
-    }
-
-    private double[] idleAfterNames(int names) throws Exception {
-        until(() -> nodes.values().stream().allMatch(node -> node.last == names));
-        Thread.sleep(2 * SETTLE_MS);
-        return repeat(() -> {
-            long beforeMs = cpuMs();
-            Thread.sleep(IDLE);
-            return 100.0 * (cpuMs() - beforeMs) / IDLE.toMillis();
-        });
-    }
-
-    private long cpuMs() {
-        return nodes.values().stream()
-                .mapToLong(node ->
-                        node.process.info().totalCpuDuration().orElseThrow().toMillis())
-                .sum();
     }
 
     private void start(int id) throws IOException {

@@ -1,6 +1,5 @@
 package service;
 
-import io.muster.Candidacy;
 import io.muster.KeyedWorkload;
 import io.muster.Muster;
 import io.muster.Workloads;
@@ -31,7 +30,6 @@ final class BenchmarkNode {
                 route(new MusterClusterService(muster), muster);
             }
             case "keys" -> keys(Muster.builder(Path.of(args[1])), Integer.parseInt(args[2]));
-            case "names" -> names(Muster.builder(Path.of(args[1])).join());
             default -> throw new IllegalArgumentException(args[0]);
         }
         Thread.currentThread().join();
@@ -43,7 +41,7 @@ final class BenchmarkNode {
         service.setNodes(servers);
         service.setBasePath("/camel");
         service.setSessionTimeout(Benchmark.SESSION_MS);
-        service.getConfiguration().setConnectionTimeout(Benchmark.SESSION_MS);
+        service.setConnectTimeout(Benchmark.SESSION_MS);
         return service;
     }
 
@@ -80,18 +78,6 @@ final class BenchmarkNode {
             say(stepped.values().stream().mapToInt(Map::size).sum());
             Thread.sleep(10);
         }
-    }
-
-    /** Reads a number, wins and leaves that many elections, and prints it. */
-    private static void names(Muster muster) throws InterruptedException {
-        say(0);
-        int count = Integer.parseInt(IO.readln());
-        for (int n = 0; n < count; n++) {
-            try (Candidacy name = muster.enter("tenant-" + muster.nodeId() + "-" + n)) {
-                name.awaitOwnership(Duration.ofMinutes(2)).orElseThrow();
-            }
-        }
-        say(count);
     }
 
     private static void say(long number) {
