@@ -1,5 +1,6 @@
 package io.muster;
 
+import io.muster.client.InternalAdmin;
 import io.muster.client.ResourceSpec;
 import io.muster.config.BrokerKeys;
 import io.muster.config.ConfigKey;
@@ -116,18 +117,7 @@ final class DevCluster {
 
     /** The spec with one replica, which is all that one node can hold. */
     static ResourceSpec forOneNode(ResourceSpec spec) {
-        ResourceSpec single = new ResourceSpec(
-                spec.partitions(),
-                Math.min(1, spec.replicas()),
-                spec.stateKind(),
-                spec.ownership(),
-                spec.proofOfDeath(),
-                spec.requiredTags(),
-                spec.properties(),
-                spec.failures(),
-                spec.weight(),
-                spec.colocateWith(),
-                spec.apartFrom());
+        ResourceSpec single = InternalAdmin.withReplicas(spec, Math.min(1, spec.replicas()));
         return spec.failures().getMinReady() > 1 ? single.minReady(1) : single;
     }
 

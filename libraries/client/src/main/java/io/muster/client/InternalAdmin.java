@@ -20,6 +20,10 @@ public final class InternalAdmin {
         return new MusterAdmin(KnownCluster.ofNode(clusterId, voters, channels), channels, timeout);
     }
 
+    public static ResourceSpec withReplicas(ResourceSpec spec, int replicas) {
+        return spec.withReplicas(replicas);
+    }
+
     /** One node of {@link MusterAdmin#listNodes}, without what follows from the others. */
     public static CompletionStage<NodeStatus> inspectNode(MusterAdmin admin, String listener) {
         return admin.inspectNode(listener);

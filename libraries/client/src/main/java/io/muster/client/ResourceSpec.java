@@ -1,5 +1,6 @@
 package io.muster.client;
 
+import com.google.protobuf.TextFormat;
 import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.OwnershipMode;
 import io.muster.log.v1.ProofOfDeath;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The desired configuration of a resource: a named set of partitions that the brokers share. Most applications need only {@link #of}, and pass
@@ -19,57 +21,88 @@ import java.util.function.UnaryOperator;
  *
  * <pre>{@code
  * ResourceSpec orders = ResourceSpec.of(12, 2);              // 12 partitions, each with a leader and a standby
- * ResourceSpec report = ResourceSpec.of(1, 1);               // a singleton
+ * ResourceSpec report = ResourceSpec.of(1, 1);               // one partition
  * ResourceSpec log = ResourceSpec.of(12, 3).replicated(2);   // data on local disks; a write needs two ready replicas
  * }</pre>
  *
  * <p>Immutable: each option returns a new spec. The state kind and the ownership mode cannot change once the resource exists.
- *
- * @param partitions the partition count, 1 to 1,000,000
- * @param replicas replicas of each partition, of which one leads and the others are on standby; 1 to 31, and not more than there are brokers
- * @param stateKind whether a replica must be ready before it may lead
- * @param ownership how a new owner is prevented from acting at the same time as the old one
- * @param proofOfDeath whether the partition is granted to the next owner as soon as the previous one is proved dead; by default only if it is
- *     token-fenced
- * @param requiredTags only brokers with these tags may have replicas of it
- * @param properties application-defined properties; Muster only stores them, and {@code Ownership.resource()} returns them
- * @param failures the policy for brokers that fail or stop, and whether the resource is replicated
- * @param weight the weight of each partition, in hundredths; 0 for normal
- * @param colocateWith the resource to colocate its partitions with; empty for none
- * @param apartFrom the resource to keep its partitions apart from; empty for none
  */
-public record ResourceSpec(
-        int partitions,
-        int replicas,
-        StateKind stateKind,
-        OwnershipMode ownership,
-        ProofOfDeath proofOfDeath,
-        Map<String, String> requiredTags,
-        Map<String, String> properties,
-        FailurePolicy failures,
-        int weight,
-        String colocateWith,
-        String apartFrom) {
+public final class ResourceSpec {
+    /** Without a name. */
+    private final CreateResourceRequest request;
 
-    public ResourceSpec {
-        requiredTags = Map.copyOf(requiredTags);
-        properties = Map.copyOf(properties);
+    private ResourceSpec(CreateResourceRequest.Builder request) {
+        boolean isDefault = request.getFailures().equals(FailurePolicy.getDefaultInstance());
+        this.request = (isDefault ? request.clearFailures() : request).build();
     }
 
-    /** A stateless resource. Leases prevent two owners from acting at the same time. */
+    /**
+     * A stateless resource. Leases prevent two owners from acting at the same time.
+     *
+     * @param partitions 1 to 1,000,000
+     * @param replicas of each partition, of which one leads and the others are on standby; 1 to 31, and not more than there are brokers
+     */
     public static ResourceSpec of(int partitions, int replicas) {
-        return new ResourceSpec(
-                partitions,
-                replicas,
-                StateKind.STATE_NONE,
-                OwnershipMode.LEASED,
-                ProofOfDeath.PROOF_OF_DEATH_UNSPECIFIED,
-                Map.of(),
-                Map.of(),
-                FailurePolicy.getDefaultInstance(),
-                0,
-                "",
-                "");
+        return new ResourceSpec(CreateResourceRequest.newBuilder()
+                .setPartitions(partitions)
+                .setReplicas(replicas)
+                .setStateKind(StateKind.STATE_NONE)
+                .setOwnership(OwnershipMode.LEASED));
+    }
+
+    /** The partition count. */
+    public int partitions() {
+        return request.getPartitions();
+    }
+
+    /** The number of replicas of each partition. */
+    public int replicas() {
+        return request.getReplicas();
+    }
+
+    /** Whether a replica must be ready before it may lead. */
+    public StateKind stateKind() {
+        return request.getStateKind();
+    }
+
+    /** How a new owner is prevented from acting at the same time as the old one. */
+    public OwnershipMode ownership() {
+        return request.getOwnership();
+    }
+
+    /** Whether a partition moves as soon as its owner is proved dead. By default, only a token-fenced one does. */
+    public ProofOfDeath proofOfDeath() {
+        return request.getProofOfDeath();
+    }
+
+    /** The tags that a broker needs to have replicas of it. */
+    public Map<String, String> requiredTags() {
+        return request.getRequiredTagsMap();
+    }
+
+    /** The application's properties. Muster only stores them, and {@code Ownership.resource()} returns them. */
+    public Map<String, String> properties() {
+        return request.getPropertiesMap();
+    }
+
+    /** The policy for brokers that fail or stop, and whether the resource is replicated. */
+    public FailurePolicy failures() {
+        return request.getFailures();
+    }
+
+    /** The weight of each partition, in hundredths; 0 for normal. */
+    public int weight() {
+        return request.getWeight();
+    }
+
+    /** The resource to colocate its partitions with; empty for none. */
+    public String colocateWith() {
+        return request.getColocateWith();
+    }
+
+    /** The resource to keep its partitions apart from; empty for none. */
+    public String apartFrom() {
+        return request.getApartFrom();
     }
 
     /** Its replicas hold state, and only a ready replica may lead. */
@@ -83,7 +116,7 @@ public record ResourceSpec(
      * @param minReady the ready replicas that a write needs, the leader included; 1 to {@link #replicas}
      */
     public ResourceSpec replicated(int minReady) {
-        return durable().failing(failures.toBuilder().setReplicated(true).setMinReady(minReady));
+        return durable().failing(failures().toBuilder().setReplicated(true).setMinReady(minReady));
     }
 
     /** Its storage rejects lower leader epochs, so a new owner need not wait for the old owner's lease to expire. */
@@ -93,7 +126,7 @@ public record ResourceSpec(
 
     /** {@linkplain #tokenFenced Token-fenced}, and an owner keeps serving while the quorum is unavailable. */
     public ResourceSpec servedWithoutQuorum() {
-        return tokenFenced().failing(failures.toBuilder().setServeWithoutQuorum(true));
+        return tokenFenced().failing(failures().toBuilder().setServeWithoutQuorum(true));
     }
 
     /**
@@ -123,22 +156,22 @@ public record ResourceSpec(
 
     /** A broker may be stopped only if each partition keeps this many ready replicas. */
     public ResourceSpec minReady(int count) {
-        return failing(failures.toBuilder().setMinReady(count));
+        return failing(failures().toBuilder().setMinReady(count));
     }
 
     /** If no ready replica of a durable partition can lead, another one does, and the newest data is lost. */
     public ResourceSpec withUncleanElection() {
-        return failing(failures.toBuilder().setUncleanElection(true));
+        return failing(failures().toBuilder().setUncleanElection(true));
     }
 
     /** How long to wait for a lost broker before replacing its replicas. Overrides {@code replacement.delay.ms}. */
     public ResourceSpec replacementDelay(Duration delay) {
-        return failing(failures.toBuilder().setReplacementDelayMs(millis(delay)));
+        return failing(failures().toBuilder().setReplacementDelayMs(millis(delay)));
     }
 
     /** How long an owner may take to release a partition. Overrides {@code broker.release.timeout.ms}. */
     public ResourceSpec releaseTimeout(Duration timeout) {
-        return failing(failures.toBuilder().setReleaseTimeoutMs(millis(timeout)));
+        return failing(failures().toBuilder().setReleaseTimeoutMs(millis(timeout)));
     }
 
     /**
@@ -147,7 +180,7 @@ public record ResourceSpec(
      * @since 0.3.0
      */
     public ResourceSpec leadTimeout(Duration timeout) {
-        return failing(failures.toBuilder().setLeadTimeoutMs(millis(timeout)));
+        return failing(failures().toBuilder().setLeadTimeoutMs(millis(timeout)));
     }
 
     /**
@@ -156,7 +189,7 @@ public record ResourceSpec(
      * @since 0.3.0
      */
     public ResourceSpec prepareTimeout(Duration timeout) {
-        return failing(failures.toBuilder().setPrepareTimeoutMs(millis(timeout)));
+        return failing(failures().toBuilder().setPrepareTimeoutMs(millis(timeout)));
     }
 
     /** The weight of each partition relative to those of other resources, in hundredths: 100 is normal. */
@@ -186,36 +219,35 @@ public record ResourceSpec(
         return with(request -> request.setFailures(policy));
     }
 
+    ResourceSpec withReplicas(int replicas) {
+        return with(request -> request.setReplicas(replicas));
+    }
+
     private ResourceSpec with(UnaryOperator<CreateResourceRequest.Builder> change) {
-        CreateResourceRequest.Builder changed = change.apply(toRequest(""));
-        return new ResourceSpec(
-                partitions,
-                replicas,
-                changed.getStateKind(),
-                changed.getOwnership(),
-                changed.getProofOfDeath(),
-                changed.getRequiredTagsMap(),
-                changed.getPropertiesMap(),
-                changed.getFailures(),
-                changed.getWeight(),
-                changed.getColocateWith(),
-                changed.getApartFrom());
+        return new ResourceSpec(change.apply(request.toBuilder()));
     }
 
     CreateResourceRequest.Builder toRequest(String name) {
-        CreateResourceRequest.Builder request = CreateResourceRequest.newBuilder()
-                .setName(name)
-                .setPartitions(partitions)
-                .setReplicas(replicas)
-                .setStateKind(stateKind)
-                .setOwnership(ownership)
-                .setProofOfDeath(proofOfDeath)
-                .putAllRequiredTags(requiredTags)
-                .putAllProperties(properties)
-                .setWeight(weight)
-                .setColocateWith(colocateWith)
-                .setApartFrom(apartFrom);
-        return failures.equals(FailurePolicy.getDefaultInstance()) ? request : request.setFailures(failures);
+        return request.toBuilder().setName(name);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof ResourceSpec spec && request.equals(spec.request);
+    }
+
+    @Override
+    public int hashCode() {
+        return request.hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return "ResourceSpec["
+                + TextFormat.printer()
+                        .emittingSingleLine(true)
+                        .printToString(request)
+                        .strip() + "]";
     }
 
     /**
@@ -223,22 +255,26 @@ public record ResourceSpec(
      * operators may have changed since are not conflicts.
      */
     List<String> differences(ResourceInfo found) {
-        return conflicts(found, ResourceChange.partitions(found) < partitions);
+        return conflicts(found, ResourceChange.partitions(found) < partitions());
     }
 
     /** The differences that no change of the resource can remove. */
     List<String> unalterable(ResourceInfo found) {
-        return conflicts(found, ResourceChange.partitions(found) > partitions);
+        return conflicts(found, ResourceChange.partitions(found) > partitions());
     }
 
     private List<String> conflicts(ResourceInfo found, boolean withPartitions) {
         List<String> differences = new ArrayList<>();
         if (withPartitions) {
-            compare(differences, "partitions", ResourceChange.partitions(found), partitions);
+            compare(differences, "partitions", ResourceChange.partitions(found), partitions());
         }
-        compare(differences, "state", found.getStateKind(), stateKind);
-        compare(differences, "ownership", found.getOwnership(), ownership);
-        compare(differences, "replicated", found.getFailures().getReplicated(), failures.getReplicated());
+        compare(differences, "state", found.getStateKind(), stateKind());
+        compare(differences, "ownership", found.getOwnership(), ownership());
+        compare(
+                differences,
+                "replicated",
+                found.getFailures().getReplicated(),
+                failures().getReplicated());
         return differences;
     }
 
