@@ -5,6 +5,7 @@ import io.muster.client.locate.NodeSurvey;
 import io.muster.client.transport.Channels;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
+import io.muster.log.v1.OperationKind;
 import io.muster.logging.SafeLogger;
 import io.muster.rpc.v1.AdminServiceGrpc.AdminServiceBlockingStub;
 import io.muster.rpc.v1.AlterResourceRequest;
@@ -85,6 +86,7 @@ import io.muster.rpc.v1.StatusServiceGrpc;
 import io.muster.rpc.v1.TransferControllerRequest;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -104,6 +106,8 @@ import org.jspecify.annotations.Nullable;
  * safe. Each change has a request id, so it is applied only once, however often it is sent. To retry a change after a
  * restart of your program, set your own id in {@link ChangeOptions}.
  *
+ * <p>The common calls have a form with plain arguments. The forms that take a request also offer dry runs, request ids and strict reads.
+ *
  * <p>If a call fails, its stage completes with a {@link MusterException}. The {@link ErrorCode} says whether the call
  * was refused, may be retried, or may have been applied. No call takes longer than the timeout; where a reply arrives in
  * pieces, that holds for each piece.
@@ -111,7 +115,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe. Calls run on the client's own daemon threads. Functions that you add to a stage run there too, and
  * should not block for long.
  */
-public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
+public final class MusterAdmin implements AutoCloseable {
     /** The default timeout of a call, including elections. */
     public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
 
@@ -219,30 +223,80 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
      * Changes a resource's partition count, replica count or policy. More partitions need {@code setAcceptRemap(true)}, or a resource that
      * {@link #growResource(String, int)} accepts.
      */
-    @Override
     public CompletionStage<CreateResourceReply> alterResource(AlterResourceRequest request) {
         return calls.change(request, (stub, sent) -> stub.alterResource(sent));
+    }
+
+    /**
+     * Increases the partition count to {@code total}. Existing keys then map to other partitions, so this fails with FAILED_PRECONDITION unless
+     * the resource is stateless, leased and {@linkplain #setPaused paused}. It waits until the owners have released it.
+     */
+    public CompletionStage<CreateResourceReply> growResource(String name, int total) {
+        return growResource(name, total, false);
+    }
+
+    /**
+     * Like {@link #growResource(String, int)}.
+     *
+     * @param acceptsRemap true grows any resource at once. A key may then have two owners, and its data does not move.
+     * @since 0.7.0
+     */
+    public CompletionStage<CreateResourceReply> growResource(String name, int total, boolean acceptsRemap) {
+        return alterResource(AlterResourceRequest.newBuilder()
+                .setName(name)
+                .setPartitions(total)
+                .setAcceptRemap(acceptsRemap)
+                .build());
+    }
+
+    /** Changes the number of replicas of each partition. */
+    public CompletionStage<CreateResourceReply> setReplicas(String name, int replicas) {
+        return alterResource(AlterResourceRequest.newBuilder()
+                .setName(name)
+                .setReplicas(replicas)
+                .build());
+    }
+
+    /** Pauses a resource, so that its owners release its partitions, or resumes it. */
+    public CompletionStage<CreateResourceReply> setPaused(String name, boolean paused) {
+        return alterResource(AlterResourceRequest.newBuilder()
+                .setName(name)
+                .setPaused(paused)
+                .build());
     }
 
     /**
      * Deletes a resource and its partitions. The deletion of a leased resource waits for the guarded actions and the {@code release} of its
      * owners, so call this outside its guards. If that outlasts the timeout, this fails with UNKNOWN_OUTCOME, and the deletion continues.
      */
-    @Override
     public CompletionStage<ChangeReply> deleteResource(DeleteResourceRequest request) {
         return calls.change(request, AdminServiceBlockingStub::deleteResource);
     }
 
+    /** Deletes a resource and its partitions, when the owners of a leased one have released them. */
+    public CompletionStage<ChangeReply> deleteResource(String name) {
+        return deleteResource(DeleteResourceRequest.newBuilder().setName(name).build());
+    }
+
     /** All resources. */
-    @Override
     public CompletionStage<ListResourcesReply> listResources(ListResourcesRequest request) {
         return calls.run(() -> ResourcePages.read(request, page -> calls.call().ask(stub -> stub.listResources(page))));
     }
 
+    /** All resources. */
+    public CompletionStage<ListResourcesReply> listResources() {
+        return listResources(ListResourcesRequest.getDefaultInstance());
+    }
+
     /** One resource and its partitions. */
-    @Override
     public CompletionStage<DescribeResourceReply> describeResource(DescribeResourceRequest request) {
         return calls.read(stub -> stub.describeResource(request));
+    }
+
+    /** One resource and its partitions. */
+    public CompletionStage<DescribeResourceReply> describeResource(String name) {
+        return describeResource(
+                DescribeResourceRequest.newBuilder().setName(name).build());
     }
 
     /** Partitions, all or filtered, in one reply. If there may be very many, take them piece by piece instead. */
@@ -265,9 +319,16 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
     }
 
     /** One partition: its leader and replicas, its ownership mode, and its last changes. */
-    @Override
     public CompletionStage<DescribePartitionReply> describePartition(DescribePartitionRequest request) {
         return calls.read(stub -> stub.describePartition(request));
+    }
+
+    /** One partition: its leader, its replicas and its ready set. */
+    public CompletionStage<DescribePartitionReply> describePartition(String resource, int partition) {
+        return describePartition(DescribePartitionRequest.newBuilder()
+                .setResource(resource)
+                .setPartition(partition)
+                .build());
     }
 
     /** Why a partition is where it is, why not on another broker, and why it does not move. */
@@ -276,13 +337,20 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
     }
 
     /** Moves the leadership of a partition to another of its replicas. */
-    @Override
     public CompletionStage<ChangeReply> movePartition(MovePartitionRequest request) {
         return calls.change(request, AdminServiceBlockingStub::movePartition);
     }
 
+    /** Moves the leadership of a partition to another of its ready replicas. */
+    public CompletionStage<ChangeReply> movePartition(String resource, int partition, int to) {
+        return movePartition(MovePartitionRequest.newBuilder()
+                .setResource(resource)
+                .setPartition(partition)
+                .setTo(to)
+                .build());
+    }
+
     /** Elects the preferred replica of a partition, or runs an unclean election, which discards data. */
-    @Override
     public CompletionStage<ChangeReply> electLeader(ElectLeaderRequest request) {
         ElectLeaderRequest.Builder sent = request.toBuilder();
         boolean namesSeveral = request.getPartitionsCount() > 0 || request.getAllPartitions();
@@ -296,10 +364,27 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
         return calls.change(safe, AdminServiceBlockingStub::electLeader);
     }
 
+    /** Elects the best remaining replica of a durable partition that no ready replica can lead. Data that only other replicas have is lost. */
+    public CompletionStage<ChangeReply> electUnclean(String resource, int partition) {
+        return electLeader(ElectLeaderRequest.newBuilder()
+                .setResource(resource)
+                .setPartition(partition)
+                .setUnclean(true)
+                .build());
+    }
+
     /** Places a partition on given brokers and pins it there, or unpins it. */
-    @Override
     public CompletionStage<ChangeReply> reassignPartition(ReassignPartitionRequest request) {
         return calls.change(request, AdminServiceBlockingStub::reassignPartition);
+    }
+
+    /** Places a partition on these brokers, the preferred leader first, and pins it there. An empty list unpins it. */
+    public CompletionStage<ChangeReply> reassignPartition(String resource, int partition, List<Integer> brokers) {
+        return reassignPartition(ReassignPartitionRequest.newBuilder()
+                .setResource(resource)
+                .setPartition(partition)
+                .addAllReplicas(brokers)
+                .build());
     }
 
     /** Lets a parked partition be led again. */
@@ -374,21 +459,37 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
     // ---- brokers
 
     /** All brokers, including fenced ones. */
-    @Override
     public CompletionStage<ListBrokersReply> listBrokers(ListBrokersRequest request) {
         return calls.read(stub -> stub.listBrokers(request));
     }
 
+    /** All brokers, including fenced ones. */
+    public CompletionStage<ListBrokersReply> listBrokers() {
+        return listBrokers(ListBrokersRequest.getDefaultInstance());
+    }
+
     /** One broker and its partitions. */
-    @Override
     public CompletionStage<DescribeBrokerReply> describeBroker(DescribeBrokerRequest request) {
         return calls.read(stub -> stub.describeBroker(request));
     }
 
+    /** One broker and its partitions. */
+    public CompletionStage<DescribeBrokerReply> describeBroker(int id) {
+        return describeBroker(DescribeBrokerRequest.newBuilder().setId(id).build());
+    }
+
     /** Fences a broker until an operator unfences it, or removes such a fence. */
-    @Override
     public CompletionStage<ChangeReply> setBrokerFence(SetBrokerFenceRequest request) {
         return calls.change(request, AdminServiceBlockingStub::setBrokerFence);
+    }
+
+    /** Fences a broker until it is unfenced in the same way, or removes such a fence. */
+    public CompletionStage<ChangeReply> setBrokerFence(int id, boolean fenced, String reason) {
+        return setBrokerFence(SetBrokerFenceRequest.newBuilder()
+                .setId(id)
+                .setFenced(fenced)
+                .setReason(reason)
+                .build());
     }
 
     /** For a limited time, lets the controller fence all brokers that look dead, however many they are. */
@@ -397,9 +498,16 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
     }
 
     /** Cordons a broker, so that it keeps its replicas and gets no new ones, or removes the cordon. */
-    @Override
     public CompletionStage<ChangeReply> setBrokerCordon(SetBrokerCordonRequest request) {
         return calls.change(request, AdminServiceBlockingStub::setBrokerCordon);
+    }
+
+    /** Cordons a broker, so that it keeps its assignments but receives no new ones, or removes the cordon. */
+    public CompletionStage<ChangeReply> setBrokerCordon(int id, boolean cordoned) {
+        return setBrokerCordon(SetBrokerCordonRequest.newBuilder()
+                .setId(id)
+                .setCordoned(cordoned)
+                .build());
     }
 
     /** Overrides a broker's configured rack, tags or capacity for placement. */
@@ -413,9 +521,13 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
     }
 
     /** Whether brokers can be stopped now, all together, without harm; if not, why. */
-    @Override
     public CompletionStage<CanStopReply> canStop(CanStopRequest request) {
         return calls.read(stub -> stub.canStop(request));
+    }
+
+    /** Whether a broker can be stopped now safely; if not, why. */
+    public CompletionStage<CanStopReply> canStop(int id) {
+        return canStop(CanStopRequest.newBuilder().addBrokers(id).build());
     }
 
     /** Explains a broker's assignments. */
@@ -426,9 +538,16 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
     // ---- operations
 
     /** Starts an operation, such as a drain. Completes when it has started; follow it with {@link #listOperations}. */
-    @Override
     public CompletionStage<OperationReply> startOperation(StartOperationRequest request) {
         return calls.change(request, AdminServiceBlockingStub::startOperation);
+    }
+
+    /** Starts moving all replicas off a broker, which then stays cordoned. Completes when the drain has started. */
+    public CompletionStage<OperationReply> drainBroker(int id) {
+        return startOperation(StartOperationRequest.newBuilder()
+                .setKind(OperationKind.DRAIN)
+                .addBrokers(id)
+                .build());
     }
 
     /** Pauses, resumes or cancels an operation. */
@@ -437,9 +556,13 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
     }
 
     /** Operations in progress, and the most recently finished ones. */
-    @Override
     public CompletionStage<ListOperationsReply> listOperations(ListOperationsRequest request) {
         return calls.read(stub -> stub.listOperations(request));
+    }
+
+    /** Operations in progress and the most recently finished ones. */
+    public CompletionStage<ListOperationsReply> listOperations() {
+        return listOperations(ListOperationsRequest.getDefaultInstance());
     }
 
     /**
@@ -544,9 +667,13 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
     }
 
     /** The voters and the metadata log. */
-    @Override
     public CompletionStage<DescribeQuorumReply> describeQuorum(DescribeQuorumRequest request) {
         return calls.read(stub -> stub.describeQuorum(request));
+    }
+
+    /** The voters and the metadata log. */
+    public CompletionStage<DescribeQuorumReply> describeQuorum() {
+        return describeQuorum(DescribeQuorumRequest.getDefaultInstance());
     }
 
     /**
