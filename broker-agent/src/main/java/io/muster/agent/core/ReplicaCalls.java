@@ -1,5 +1,7 @@
 package io.muster.agent.core;
 
+import io.muster.agent.Ownership;
+import io.muster.agent.Partition;
 import io.muster.agent.core.handover.Ownerships;
 import io.muster.agent.core.lease.Lease;
 import io.muster.agent.core.port.AgentOutputs;
@@ -10,7 +12,6 @@ import io.muster.agent.core.port.PreparationHandle;
 import io.muster.agent.core.replica.LocalReplica;
 import io.muster.agent.core.replica.ReplicatedReplicas;
 import io.muster.agent.core.report.Reports;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,23 +36,27 @@ final class ReplicaCalls {
     }
 
     void start(LocalReplica replica, CallbackKind kind, Lease lease, long nowNs) {
+        long id = nextId++;
+        Partition partition = replica.partition();
         Map<String, String> properties = replica.target().properties();
-        boolean releases = kind == CallbackKind.RELEASE || kind == CallbackKind.BEFORE_RELEASE;
-        Callback call = new Callback(
-                nextId++,
-                kind,
-                replica.partition(),
-                replica.ownership(),
-                releases ? ownerships.timeLeft(replica, nowNs) : Duration.ZERO,
-                kind == CallbackKind.PREPARE
-                        ? new PreparationHandle(replica.partition(), properties, reports::addProgress)
-                        : null,
-                kind == CallbackKind.REPLICAS_CHANGED ? replicated.viewOf(replica) : null,
-                properties,
-                kind == CallbackKind.DROP ? new DropPermit(lease) : null);
+        Callback call = switch (kind) {
+            case PREPARE ->
+                new Callback.Prepare(id, new PreparationHandle(partition, properties, reports::addProgress));
+            case LEAD -> new Callback.Lead(id, ownershipOf(replica));
+            case BEFORE_RELEASE ->
+                new Callback.BeforeRelease(id, ownershipOf(replica), ownerships.timeLeft(replica, nowNs));
+            case RELEASE -> new Callback.Release(id, ownershipOf(replica), ownerships.timeLeft(replica, nowNs));
+            case DROP -> new Callback.Drop(id, partition, new DropPermit(lease));
+            case REPLICAS_CHANGED -> new Callback.ReplicasChanged(id, partition, replicated.viewOf(replica));
+            case PROPERTIES_CHANGED -> new Callback.PropertiesChanged(id, partition, properties);
+        };
         replica.begin(call);
-        running.put(call.id(), replica);
+        running.put(id, replica);
         outputs.run(call);
+    }
+
+    private static Ownership ownershipOf(LocalReplica replica) {
+        return Objects.requireNonNull(replica.ownership());
     }
 
     /** An application without {@code propertiesChanged} is not called. */
@@ -78,9 +83,9 @@ final class ReplicaCalls {
 
     /** Cancels the replica's running {@code prepare}, if it has one. Idempotent. */
     void cancelPrepare(LocalReplica replica) {
-        PreparationHandle preparation = replica.preparation();
-        if (preparation != null && preparation.cancel()) {
-            outputs.cancel(Objects.requireNonNull(replica.call()));
+        if (replica.call() instanceof Callback.Prepare prepare
+                && prepare.preparation().cancel()) {
+            outputs.cancel(prepare);
         }
     }
 

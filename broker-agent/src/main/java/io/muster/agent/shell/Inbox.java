@@ -210,7 +210,9 @@ final class Inbox implements SessionClient.Events, FeedListener {
 
     void callbackReturned(Callback callback, @Nullable Throwable failure) {
         // Checked on the agent's thread, which is also the one that cancels.
-        Input returned = (core, nowNs) -> Optional.ofNullable(callback.preparation())
+        Optional<PreparationHandle> preparation =
+                callback instanceof Callback.Prepare prepare ? Optional.of(prepare.preparation()) : Optional.empty();
+        Input returned = (core, nowNs) -> preparation
                 .flatMap(PreparationHandle::runningCancelActions)
                 .ifPresentOrElse(
                         actions -> {

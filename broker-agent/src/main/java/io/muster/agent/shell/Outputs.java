@@ -76,7 +76,7 @@ record Outputs(
     }
 
     @Override
-    public void cancel(Callback callback) {
+    public void cancel(Callback.Prepare callback) {
         runner.cancel(callback);
     }
 

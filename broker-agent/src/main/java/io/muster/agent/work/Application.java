@@ -151,9 +151,9 @@ public final class Application {
 
     /** Calls the method of {@code workload} that the callback stands for. Only the stage of a {@code prepare} may be incomplete. */
     public static CompletionStage<?> dispatch(Workload workload, Callback callback) throws Exception {
-        switch (callback.kind()) {
-            case PREPARE -> {
-                PreparationHandle preparation = Objects.requireNonNull(callback.preparation());
+        switch (callback) {
+            case Callback.Prepare call -> {
+                PreparationHandle preparation = call.preparation();
                 if (!preparation.start()) {
                     throw new CancellationException();
                 }
@@ -163,21 +163,17 @@ public final class Application {
                 }
                 workload.prepare(callback.partition());
             }
-            case LEAD -> workload.lead(ownership(callback));
-            case PROPERTIES_CHANGED -> workload.propertiesChanged(callback.partition(), callback.properties());
-            case BEFORE_RELEASE -> {
-                if (ownership(callback).isValid()) { // it may have ended while the call waited for a thread
-                    workload.beforeRelease(ownership(callback), callback.timeLeft());
+            case Callback.Lead call -> workload.lead(call.ownership());
+            case Callback.PropertiesChanged call -> workload.propertiesChanged(call.partition(), call.properties());
+            case Callback.BeforeRelease call -> {
+                if (call.ownership().isValid()) { // it may have ended while the call waited for a thread
+                    workload.beforeRelease(call.ownership(), call.timeLeft());
                 }
             }
-            case RELEASE -> workload.release(ownership(callback), callback.timeLeft());
-            case DROP -> Objects.requireNonNull(callback.permit()).run(() -> workload.drop(callback.partition()));
-            case REPLICAS_CHANGED -> Objects.requireNonNull(callback.view()).tell(workload);
+            case Callback.Release call -> workload.release(call.ownership(), call.timeLeft());
+            case Callback.Drop call -> call.permit().run(() -> workload.drop(call.partition()));
+            case Callback.ReplicasChanged call -> call.view().tell(workload);
         }
         return CompletableFuture.completedFuture(null);
-    }
-
-    private static Ownership ownership(Callback callback) {
-        return Objects.requireNonNull(callback.ownership(), callback.kind() + " needs an ownership");
     }
 }

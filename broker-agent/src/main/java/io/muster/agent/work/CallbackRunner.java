@@ -1,6 +1,5 @@
 package io.muster.agent.work;
 
-import io.muster.agent.Ownership;
 import io.muster.agent.core.port.Callback;
 import io.muster.agent.core.port.CallbackKind;
 import io.muster.agent.core.port.PreparationHandle;
@@ -105,8 +104,8 @@ public final class CallbackRunner implements AutoCloseable {
     }
 
     /** Ends a cancelled {@code prepare} early: removes it from the queue, or interrupts it and runs its actions. Returns at once. */
-    public void cancel(Callback callback) {
-        PreparationHandle preparation = Objects.requireNonNull(callback.preparation());
+    public void cancel(Callback.Prepare callback) {
+        PreparationHandle preparation = callback.preparation();
         if (laneOf(callback).remove(callback)) {
             completion.returned(callback, new CancellationException());
             return;
@@ -175,22 +174,22 @@ public final class CallbackRunner implements AutoCloseable {
 
     private void call(Callback callback, long waitedNs) {
         long startNs = clock.getAsLong();
-        Ownership ownership = callback.ownership();
         CompletableFuture<@Nullable Throwable> outcome;
         try (LogFields fields = new LogFields()
                 .with("partition", callback.partition())
-                .with("epoch", ownership == null ? "" : ownership.epoch())) {
-            int mark = ownership != null && callback.kind() == CallbackKind.LEAD
-                    ? marks.begins(ownership)
-                    : LeadMarks.NONE;
+                .with(
+                        "epoch",
+                        callback instanceof Callback.OfOwnership owned
+                                ? owned.ownership().epoch()
+                                : "")) {
+            int mark = callback instanceof Callback.Lead lead ? marks.begins(lead.ownership()) : LeadMarks.NONE;
             outcome = application.call(callback.after(Duration.ofNanos(waitedNs)));
             marks.ended(mark);
         } catch (Throwable e) { // a failure of Muster itself; unreported, the partition would wait for ever
             outcome = CompletableFuture.completedFuture(e);
         }
-        PreparationHandle preparation = callback.preparation();
-        if (preparation != null && !outcome.isDone()) {
-            stages.add(preparation, outcome, startNs);
+        if (callback instanceof Callback.Prepare prepare && !outcome.isDone()) {
+            stages.add(prepare.preparation(), outcome, startNs);
         }
         var unused = outcome.thenAccept(failure -> ended(callback, failure, waitedNs, clock.getAsLong() - startNs));
     }

@@ -7,6 +7,7 @@ import static io.muster.metadata.image.PartitionState.NONE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.agent.Ownership;
+import io.muster.agent.core.port.Callback;
 import io.muster.agent.core.port.CallbackKind;
 import io.muster.agent.core.port.OwnershipHandle;
 import io.muster.log.v1.BrokerState;
@@ -43,7 +44,7 @@ class AgentBeforeReleaseTest {
         Ownership ownership = lead();
         revoke("orders");
         assertThat(rig.callKinds()).containsExactly(BEFORE_RELEASE);
-        assertThat(rig.call().timeLeft()).isEqualTo(Duration.ofSeconds(1));
+        assertThat(rig.call(Callback.BeforeRelease.class).timeLeft()).isEqualTo(Duration.ofSeconds(1));
         rig.passWithLease(300);
         assertThat(ownership.guardAndConfirm(() -> "flushed")).isEqualTo("flushed");
 
@@ -51,7 +52,7 @@ class AgentBeforeReleaseTest {
 
         assertThat(ownership.isValid()).isFalse();
         assertThat(rig.callKinds()).containsExactly(RELEASE);
-        assertThat(rig.call().timeLeft()).isEqualTo(Duration.ofMillis(700));
+        assertThat(rig.call(Callback.Release.class).timeLeft()).isEqualTo(Duration.ofMillis(700));
         assertThat(acknowledgements()).isZero();
         rig.returnAll();
         rig.pass(10);

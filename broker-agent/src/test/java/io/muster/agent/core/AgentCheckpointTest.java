@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.muster.agent.NotOwnerException;
 import io.muster.agent.Ownership;
+import io.muster.agent.core.port.Callback;
 import io.muster.agent.core.port.CallbackKind;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
@@ -27,7 +28,6 @@ import io.muster.rpc.v1.ExcerptScope;
 import io.muster.rpc.v1.SessionDown;
 import io.muster.rpc.v1.SessionUp;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -313,7 +313,8 @@ class AgentCheckpointTest {
 
         assertThat(rig.calls.stream()
                         .filter(call -> call.kind() == CallbackKind.LEAD)
-                        .map(call -> Objects.requireNonNull(call.ownership())
+                        .map(call -> ((Callback.OfOwnership) call)
+                                .ownership()
                                 .checkpoint()
                                 .isPresent())
                         .distinct())

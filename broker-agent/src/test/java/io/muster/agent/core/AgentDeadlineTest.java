@@ -4,6 +4,7 @@ import static io.muster.agent.core.AgentRig.ME;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.agent.Ownership;
+import io.muster.agent.core.port.Callback;
 import io.muster.agent.core.port.CallbackKind;
 import io.muster.agent.core.port.PreparationHandle;
 import io.muster.log.v1.BrokerState;
@@ -13,7 +14,6 @@ import io.muster.metadata.image.PartitionState;
 import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.LeadReport;
 import java.util.List;
-import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -164,7 +164,7 @@ class AgentDeadlineTest {
     @Test
     void progressRestartsTheDeadline() {
         PreparationHandle preparation =
-                Objects.requireNonNull(rig.replicating(ME).call().preparation());
+                rig.replicating(ME).call(Callback.Prepare.class).preparation();
         for (int done = 1; done < 5; done++) {
             assertThat(failuresDuring(250_000)).isEmpty();
             preparation.reportProgress(done, 10);

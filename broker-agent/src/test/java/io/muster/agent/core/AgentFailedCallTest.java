@@ -6,6 +6,7 @@ import static io.muster.agent.core.port.CallbackKind.PREPARE;
 import static io.muster.agent.core.port.CallbackKind.PROPERTIES_CHANGED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.agent.core.port.Callback;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.PartitionState;
 import java.io.IOException;
@@ -79,7 +80,7 @@ class AgentFailedCallTest {
                             && heartbeat.getStatus().getRollout().getFailuresCount() == 0);
         }
 
-        assertThat(rig.call().properties()).containsEntry("retention", "7d");
+        assertThat(rig.call(Callback.PropertiesChanged.class).properties()).containsEntry("retention", "7d");
         rig.returnAll();
         rig.passWithLease(120_000);
         assertThat(rig.calls).isEmpty();

@@ -87,7 +87,7 @@ class AgentLeaseTest {
         assertThat(rig.core.state()).isEqualTo(AgentState.LAPSED);
         assertThat(rig.calls).hasSize(3).allSatisfy(call -> {
             assertThat(call.kind()).isEqualTo(CallbackKind.RELEASE);
-            assertThat(call.timeLeft()).isZero();
+            assertThat(((Callback.Release) call).timeLeft()).isZero();
         });
         rig.returnAll();
         assertThat(rig.outcomes).hasSize(3).containsOnly(ReleaseOutcome.LAPSED);

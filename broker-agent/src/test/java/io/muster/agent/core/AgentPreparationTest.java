@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.muster.agent.core.port.AgentState;
+import io.muster.agent.core.port.Callback;
 import io.muster.agent.core.port.CallbackKind;
 import io.muster.agent.core.port.PreparationHandle;
 import io.muster.log.v1.StateKind;
 import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.PrepareProgress;
-import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /** Cancellation and progress of {@code prepare}. */
@@ -20,7 +20,7 @@ class AgentPreparationTest {
 
     private PreparationHandle preparing() {
         rig.apply(rig.log.create("orders", StateKind.STATE_NONE, 1, NONE, ME));
-        return Objects.requireNonNull(rig.call().preparation());
+        return rig.call(Callback.Prepare.class).preparation();
     }
 
     @Test

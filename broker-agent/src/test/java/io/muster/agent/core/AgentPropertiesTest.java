@@ -4,8 +4,8 @@ import static io.muster.agent.core.AgentRig.ME;
 import static io.muster.agent.core.port.CallbackKind.PROPERTIES_CHANGED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.agent.core.port.Callback;
 import java.util.Map;
-import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -26,7 +26,7 @@ class AgentPropertiesTest {
 
         set("a");
         rig.returns(rig.call(), null); // the view
-        assertThat(rig.call().properties()).isEqualTo(Map.of("url", "a"));
+        assertThat(rig.call(Callback.PropertiesChanged.class).properties()).isEqualTo(Map.of("url", "a"));
         set("b");
         set("c");
         assertThat(rig.callKinds()).containsExactly(PROPERTIES_CHANGED);
@@ -34,7 +34,7 @@ class AgentPropertiesTest {
         rig.returns(rig.call(), null);
 
         assertThat(rig.callKinds()).containsExactly(PROPERTIES_CHANGED);
-        assertThat(rig.call().properties()).isEqualTo(Map.of("url", "c"));
+        assertThat(rig.call(Callback.PropertiesChanged.class).properties()).isEqualTo(Map.of("url", "c"));
         rig.returnAll();
         rig.apply(rig.log.alter("log", rig.log.failures.toBuilder().setReleaseTimeoutMs(5_000)));
         assertThat(rig.finishCalls()).doesNotContain(PROPERTIES_CHANGED);
@@ -62,7 +62,6 @@ class AgentPropertiesTest {
         rig.returnAll();
         rig.passWithLease(1_500);
 
-        assertThat(Objects.requireNonNull(rig.call().preparation()).properties())
-                .isEqualTo(Map.of("url", "a"));
+        assertThat(rig.call(Callback.Prepare.class).preparation().properties()).isEqualTo(Map.of("url", "a"));
     }
 }

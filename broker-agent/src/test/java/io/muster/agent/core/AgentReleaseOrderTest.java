@@ -120,7 +120,7 @@ class AgentReleaseOrderTest {
 
         endAction();
 
-        assertThat(rig.call().timeLeft()).isEqualTo(TIMEOUT);
+        assertThat(rig.call(Callback.Release.class).timeLeft()).isEqualTo(TIMEOUT);
         assertThat(acknowledgesWithin(900)).isFalse();
         rig.returnAll();
         assertThat(rig.outcomes).containsExactly(ReleaseOutcome.HANDED_OVER);
@@ -133,7 +133,7 @@ class AgentReleaseOrderTest {
         revoke(cause);
 
         assertReleaseAfter(limitMs);
-        assertThat(rig.call().timeLeft()).isEqualTo(TIMEOUT);
+        assertThat(rig.call(Callback.Release.class).timeLeft()).isEqualTo(TIMEOUT);
     }
 
     @ParameterizedTest
@@ -143,7 +143,7 @@ class AgentReleaseOrderTest {
         revoke(cause);
 
         assertThat(rig.callKinds()).containsExactly(CallbackKind.RELEASE);
-        assertThat(rig.call().timeLeft()).isEqualTo(TIMEOUT);
+        assertThat(rig.call(Callback.Release.class).timeLeft()).isEqualTo(TIMEOUT);
     }
 
     @Test
@@ -220,7 +220,7 @@ class AgentReleaseOrderTest {
         answer(cause);
         rig.passWithLease(600);
 
-        assertThat(rig.call().timeLeft()).isEqualTo(TIMEOUT);
+        assertThat(rig.call(Callback.Release.class).timeLeft()).isEqualTo(TIMEOUT);
         assertThat(rig.heartbeat().getReleaseProgressList())
                 .singleElement()
                 .matches(ReleaseProgress::getAwaitedActions);
@@ -270,7 +270,7 @@ class AgentReleaseOrderTest {
         rig.returnAll();
 
         assertReleaseAfter(500);
-        assertThat(rig.call().timeLeft()).isEqualTo(Duration.ofMillis(300));
+        assertThat(rig.call(Callback.Release.class).timeLeft()).isEqualTo(Duration.ofMillis(300));
     }
 
     /** For example, writes wait for a guarded flush that the revoke has rejected, and {@code release} flushes the rest. */
@@ -337,7 +337,7 @@ class AgentReleaseOrderTest {
     void aLongReleaseTimeoutDoesNotDelayTheReleaseOfADrain() {
         revokeWithFiveMinutes(Cause.DRAIN);
         assertReleaseAfter(500);
-        assertThat(rig.call().timeLeft()).isEqualTo(Duration.ofMinutes(5));
+        assertThat(rig.call(Callback.Release.class).timeLeft()).isEqualTo(Duration.ofMinutes(5));
     }
 
     @Test

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.muster.agent.NotOwnerException;
 import io.muster.agent.Ownership;
+import io.muster.agent.core.port.Callback;
 import io.muster.agent.core.port.CallbackKind;
 import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.StateKind;
@@ -97,7 +98,7 @@ class AgentReleaseTimeoutTest {
 
         int result = ownership.guardAndConfirm(() -> {
             revoke();
-            assertThat(rig.call().timeLeft()).isEqualTo(Duration.ofMinutes(2));
+            assertThat(rig.call(Callback.Release.class).timeLeft()).isEqualTo(Duration.ofMinutes(2));
             rig.passWithLease(119_000);
             return 7;
         });

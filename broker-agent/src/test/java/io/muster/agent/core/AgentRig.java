@@ -179,7 +179,7 @@ final class AgentRig implements AgentOutputs, AgentListener {
     }
 
     @Override
-    public void cancel(Callback callback) {
+    public void cancel(Callback.Prepare callback) {
         cancelled.add(callback);
     }
 
@@ -455,6 +455,10 @@ final class AgentRig implements AgentOutputs, AgentListener {
 
     Callback call() {
         return calls.get(calls.size() - 1);
+    }
+
+    <T extends Callback> T call(Class<T> type) {
+        return type.cast(call());
     }
 
     /** Returns every call that is under way at this moment. */

@@ -5,6 +5,7 @@ import static io.muster.agent.core.AgentRig.MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.agent.core.port.AgentState;
+import io.muster.agent.core.port.Callback;
 import io.muster.agent.core.port.CallbackKind;
 import io.muster.agent.core.port.ReleaseOutcome;
 import io.muster.agent.script.LogScript;
@@ -244,7 +245,7 @@ class AgentSessionTest {
         rig.registered(reborn.offset());
         assertThat(old.isValid()).isFalse();
         assertThat(rig.callKinds()).containsExactly(CallbackKind.RELEASE);
-        assertThat(rig.call().timeLeft()).isZero();
+        assertThat(rig.call(Callback.Release.class).timeLeft()).isZero();
         assertThat(rig.core.state()).isEqualTo(AgentState.FENCED);
     }
 

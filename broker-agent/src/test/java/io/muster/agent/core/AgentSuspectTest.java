@@ -3,7 +3,6 @@ package io.muster.agent.core;
 import static io.muster.agent.core.AgentRig.ME;
 import static io.muster.agent.core.port.CallbackKind.LEAD;
 import static io.muster.agent.core.port.CallbackKind.RELEASE;
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.agent.core.port.Callback;
@@ -82,7 +81,7 @@ class AgentSuspectTest {
                     "orders", e -> e.releasing(PartitionState.NONE).leader(ME)));
             Callback lead = given.call();
             assertThat(lead.kind()).isEqualTo(LEAD);
-            OwnershipHandle ownership = (OwnershipHandle) requireNonNull(lead.ownership());
+            OwnershipHandle ownership = (OwnershipHandle) ((Callback.Lead) lead).ownership();
             ownership.giveUp("its disk is gone");
             given.core.ownershipChanged(ownership, given.nowNs);
             given.pass(10);

@@ -5,6 +5,7 @@ import static io.muster.metadata.image.PartitionState.NONE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.agent.Ownership;
+import io.muster.agent.core.port.Callback;
 import io.muster.agent.core.port.CallbackKind;
 import io.muster.agent.core.port.OwnershipHandle;
 import io.muster.config.BrokerKeys;
@@ -36,7 +37,7 @@ class AgentWaitingTest {
         boolean wasOvertaken = ownership.guardAndConfirm(() -> {
             revoke();
             rig.passWithLease(10);
-            assertThat(rig.call().timeLeft()).hasSeconds(1);
+            assertThat(rig.call(Callback.Release.class).timeLeft()).hasSeconds(1);
             rig.returnAll();
             ownership.giveUp("too late to be a failure");
             return acknowledgesWithin(600_000);

@@ -31,7 +31,7 @@ class AgentWorkTest {
         assertThat(rig.callKinds()).containsExactly(PREPARE);
         rig.returnAll();
         assertThat(rig.callKinds()).containsExactly(LEAD);
-        Ownership ownership = rig.call().ownership();
+        Ownership ownership = rig.call(Callback.OfOwnership.class).ownership();
         assertThat(ownership).isNotNull();
         assertThat(ownership.epoch()).isEqualTo(rig.log.at("orders", 0).leaderEpoch());
         assertThat(ownership.isValid()).isTrue();
@@ -108,7 +108,7 @@ class AgentWorkTest {
         revoke();
         assertThat(ownership.isValid()).isFalse();
         assertThat(rig.callKinds()).containsExactly(RELEASE);
-        assertThat(rig.call().timeLeft()).isEqualTo(Duration.ofSeconds(1));
+        assertThat(rig.call(Callback.Release.class).timeLeft()).isEqualTo(Duration.ofSeconds(1));
         rig.pass(600);
         assertThat(rig.heartbeat().getReleasedList()).isEmpty();
         rig.returnAll();
@@ -224,14 +224,14 @@ class AgentWorkTest {
         rig.active();
         rig.apply(rig.log.create("orders", StateKind.STATE_NONE, 1, ME, ME));
         rig.returnAll();
-        Ownership first = rig.call().ownership();
+        Ownership first = rig.call(Callback.OfOwnership.class).ownership();
         rig.returns(rig.call(), new IllegalStateException("boom"));
         assertThat(rig.calls).isEmpty();
         rig.pass(500);
         rig.renew();
         rig.pass(510);
         assertThat(rig.callKinds()).containsExactly(LEAD);
-        assertThat(rig.call().ownership()).isSameAs(first);
+        assertThat(rig.call(Callback.OfOwnership.class).ownership()).isSameAs(first);
     }
 
     @Test

@@ -60,10 +60,10 @@ class DataEvidenceTest {
         };
         while (!rig.calls.isEmpty()) {
             Callback call = rig.calls.get(0);
-            if (call.view() == null) {
-                calls.add(call.kind().name());
+            if (call instanceof Callback.ReplicasChanged changed) {
+                changed.view().tell(workload);
             } else {
-                call.view().tell(workload);
+                calls.add(call.kind().name());
             }
             rig.returns(call, null);
         }

@@ -26,7 +26,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -122,7 +121,7 @@ class StatusReportsTest {
     @Test
     void aPrepareIsStuckOnlyWhileItRunsWithoutProgress() {
         create(1);
-        PreparationHandle preparation = Objects.requireNonNull(rig.call().preparation());
+        PreparationHandle preparation = rig.call(Callback.Prepare.class).preparation();
         rig.passWithLease(11_000);
         assertReported(State.PREPARING, "");
         preparation.start();
@@ -138,7 +137,7 @@ class StatusReportsTest {
         rig.apply(rig.log.setState(2, BrokerState.UNFENCED));
         rig.apply(rig.log.create("orders", StateKind.STATE_NONE, 1, 2, 2));
         rig.apply(rig.log.change("orders", edit -> edit.addReplica(ME)));
-        Objects.requireNonNull(rig.call().preparation()).start();
+        rig.call(Callback.Prepare.class).preparation().start();
         rig.passWithLease(11_000);
         rig.apply(rig.log.change("orders", edit -> edit.dropReplica(ME)));
         assertThat(reported()).isEmpty();

@@ -27,7 +27,6 @@ import java.util.Deque;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -194,29 +193,31 @@ class CallbackRunnerTest {
 
     private Callback run(CallbackKind kind, String resource, int number) {
         Partition partition = new Partition(resource, resource.hashCode(), number);
-        PreparationHandle preparation =
-                kind == CallbackKind.PREPARE ? new PreparationHandle(partition, Map.of(), each -> {}) : null;
-        ViewDelivery view = kind == CallbackKind.REPLICAS_CHANGED
-                ? new ViewDelivery(
-                        new ReplicaView(partition, new Follower(1, 1, 1, 1), null, List.of(), 1), false, false)
-                : null;
-        Callback callback = new Callback(
-                nextId++,
-                kind,
-                partition,
-                new Named(partition),
-                Duration.ofSeconds(5),
-                preparation,
-                view,
-                Map.of(),
-                new DropPermit(TestLeases.lease(() -> 0, Long.MAX_VALUE)));
+        long id = nextId++;
+        Callback callback = switch (kind) {
+            case PREPARE -> new Callback.Prepare(id, new PreparationHandle(partition, Map.of(), each -> {}));
+            case LEAD -> new Callback.Lead(id, new Named(partition));
+            case BEFORE_RELEASE -> new Callback.BeforeRelease(id, new Named(partition), Duration.ofSeconds(5));
+            case RELEASE -> new Callback.Release(id, new Named(partition), Duration.ofSeconds(5));
+            case DROP -> new Callback.Drop(id, partition, new DropPermit(TestLeases.lease(() -> 0, Long.MAX_VALUE)));
+            case REPLICAS_CHANGED ->
+                new Callback.ReplicasChanged(
+                        id,
+                        partition,
+                        new ViewDelivery(
+                                new ReplicaView(partition, new Follower(1, 1, 1, 1), null, List.of(), 1),
+                                false,
+                                false));
+            case PROPERTIES_CHANGED -> new Callback.PropertiesChanged(id, partition, Map.of());
+        };
         runner.run(callback);
         return callback;
     }
 
     private void cancel(Callback callback) {
-        Objects.requireNonNull(callback.preparation()).cancel();
-        runner.cancel(callback);
+        Callback.Prepare prepare = (Callback.Prepare) callback;
+        prepare.preparation().cancel();
+        runner.cancel(prepare);
     }
 
     /** Fills the lane with calls of one resource that hang, up to its cap, and leaves more waiting. */
@@ -324,8 +325,7 @@ class CallbackRunnerTest {
 
     @Test
     void anAsynchronousPrepareHangsWhenItMakesNoProgress() {
-        PreparationHandle preparation =
-                Objects.requireNonNull(run(CallbackKind.PREPARE, "async", 0).preparation());
+        PreparationHandle preparation = ((Callback.Prepare) run(CallbackKind.PREPARE, "async", 0)).preparation();
         await().until(() -> began.size() == 1 && runner.running() == 0);
         clock.addAndGet(11 * Lane.SLOW_AFTER_NS);
         preparation.reportProgress(1, 2);
@@ -359,7 +359,7 @@ class CallbackRunnerTest {
         PreparationHandle preparation = new PreparationHandle(partition, Map.of(), each -> {});
 
         assertThat(new Application(proxy, new ElectionEntries())
-                        .call(new Callback(1, CallbackKind.PREPARE, partition, null, Duration.ZERO, preparation))
+                        .call(new Callback.Prepare(1, preparation))
                         .get())
                 .isNull();
 
@@ -436,7 +436,7 @@ class CallbackRunnerTest {
         List<String> made = new ArrayList<>();
         Lane lane = new Lane(1, 1, clock::get, threads, (callback, waitedNs) -> made.add(callback.toString()));
         Partition partition = new Partition("orders", 1, 0);
-        lane.add(new Callback(1, CallbackKind.PREPARE, partition, null, Duration.ZERO, null));
+        lane.add(new Callback.PropertiesChanged(1, partition, Map.of()));
         assertThat(lane.waiting()).isEqualTo(1);
         none[0] = false;
         lane.pump();

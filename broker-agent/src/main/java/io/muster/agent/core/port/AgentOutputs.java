@@ -47,7 +47,7 @@ public interface AgentOutputs {
     }
 
     /** A call of {@code prepare} was cancelled: end it early if possible. It is still answered with {@code AgentCore.callbackReturned}. */
-    void cancel(Callback callback);
+    void cancel(Callback.Prepare callback);
 
     /** Complete stages that the application holds: run this soon, in order, and not on the core's thread. Called from any thread. */
     void complete(Runnable stages);

@@ -5,56 +5,70 @@ import io.muster.agent.Partition;
 import io.muster.agent.core.readyset.ViewDelivery;
 import java.time.Duration;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
-/**
- * One call into the application, requested by the core. For one partition there is at most one at a time.
- *
- * @param id identifies the call when it returns
- * @param kind which method
- * @param partition for which partition
- * @param ownership set for LEAD, BEFORE_RELEASE and RELEASE
- * @param timeLeft for BEFORE_RELEASE and RELEASE: how long the cluster waits for it; zero when the lease has expired
- * @param preparation set for PREPARE
- * @param view set for REPLICAS_CHANGED
- * @param properties for PROPERTIES_CHANGED: those of the resource
- * @param permit set for DROP
- */
-public record Callback(
-        long id,
-        CallbackKind kind,
-        Partition partition,
-        @Nullable Ownership ownership,
-        Duration timeLeft,
-        @Nullable PreparationHandle preparation,
-        @Nullable ViewDelivery view,
-        Map<String, String> properties,
-        @Nullable DropPermit permit) {
-    /** A call without a view, properties or a permit. */
-    public Callback(
-            long id,
-            CallbackKind kind,
-            Partition partition,
-            @Nullable Ownership ownership,
-            Duration timeLeft,
-            @Nullable PreparationHandle preparation) {
-        this(id, kind, partition, ownership, timeLeft, preparation, null, Map.of(), null);
+/** One call into the application, requested by the core. For one partition there is at most one at a time. */
+public sealed interface Callback {
+    /** Identifies the call when it returns. */
+    long id();
+
+    Partition partition();
+
+    default CallbackKind kind() {
+        return switch (this) {
+            case Prepare _ -> CallbackKind.PREPARE;
+            case Lead _ -> CallbackKind.LEAD;
+            case BeforeRelease _ -> CallbackKind.BEFORE_RELEASE;
+            case Release _ -> CallbackKind.RELEASE;
+            case Drop _ -> CallbackKind.DROP;
+            case ReplicasChanged _ -> CallbackKind.REPLICAS_CHANGED;
+            case PropertiesChanged _ -> CallbackKind.PROPERTIES_CHANGED;
+        };
     }
 
     /** This call as it is made after it has waited for a thread for so long. */
-    public Callback after(Duration waited) {
-        Duration left = timeLeft.minus(waited);
-        return timeLeft.isZero()
-                ? this
-                : new Callback(
-                        id,
-                        kind,
-                        partition,
-                        ownership,
-                        left.isNegative() ? Duration.ZERO : left,
-                        preparation,
-                        view,
-                        properties,
-                        permit);
+    default Callback after(Duration waited) {
+        return switch (this) {
+            case BeforeRelease(long id, Ownership ownership, Duration timeLeft) ->
+                new BeforeRelease(id, ownership, rest(timeLeft, waited));
+            case Release(long id, Ownership ownership, Duration timeLeft) ->
+                new Release(id, ownership, rest(timeLeft, waited));
+            default -> this;
+        };
     }
+
+    private static Duration rest(Duration timeLeft, Duration waited) {
+        return timeLeft.compareTo(waited) > 0 ? timeLeft.minus(waited) : Duration.ZERO;
+    }
+
+    /** A call that begins or ends an ownership. */
+    sealed interface OfOwnership extends Callback {
+        Ownership ownership();
+
+        @Override
+        default Partition partition() {
+            return ownership().partition();
+        }
+    }
+
+    record Prepare(long id, PreparationHandle preparation) implements Callback {
+        @Override
+        public Partition partition() {
+            return preparation.partition();
+        }
+    }
+
+    record Lead(long id, Ownership ownership) implements OfOwnership {}
+
+    /** @param timeLeft how long the cluster waits for the call */
+    record BeforeRelease(long id, Ownership ownership, Duration timeLeft) implements OfOwnership {}
+
+    /** @param timeLeft how long the cluster waits for the call; zero when the lease has expired */
+    record Release(long id, Ownership ownership, Duration timeLeft) implements OfOwnership {}
+
+    record Drop(long id, Partition partition, DropPermit permit) implements Callback {}
+
+    record ReplicasChanged(long id, Partition partition, ViewDelivery view) implements Callback {}
+
+    /** @param properties those of the resource */
+    record PropertiesChanged(long id, Partition partition, Map<String, String> properties) implements Callback {}
 }

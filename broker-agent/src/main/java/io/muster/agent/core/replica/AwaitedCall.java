@@ -2,7 +2,6 @@ package io.muster.agent.core.replica;
 
 import io.muster.agent.core.port.Callback;
 import io.muster.agent.core.port.CallbackKind;
-import io.muster.agent.core.port.PreparationHandle;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,8 +23,9 @@ public record AwaitedCall(long resourceId, @Nullable CallbackKind kind, long id,
             boolean onlySaves = replica.phase() == ReplicaPhase.STANDBY && grant != null && grant.isDrained();
             return replica.isReleasing() && !onlySaves ? new AwaitedCall(resourceId, null, 0, 0) : null;
         }
-        PreparationHandle preparation = call.preparation();
-        return new AwaitedCall(resourceId, call.kind(), call.id(), preparation == null ? 0 : preparation.done());
+        long progress =
+                call instanceof Callback.Prepare prepare ? prepare.preparation().done() : 0;
+        return new AwaitedCall(resourceId, call.kind(), call.id(), progress);
     }
 
     public String problem() {

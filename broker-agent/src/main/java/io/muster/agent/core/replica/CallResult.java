@@ -2,7 +2,6 @@ package io.muster.agent.core.replica;
 
 import io.muster.agent.RetryLater;
 import io.muster.agent.core.port.Callback;
-import io.muster.agent.core.port.PreparationHandle;
 import org.jspecify.annotations.Nullable;
 
 /** How a call into the application has ended. */
@@ -16,8 +15,7 @@ public enum CallResult {
 
     /** @param thrown null if the call has returned */
     public static CallResult of(Callback call, @Nullable Throwable thrown) {
-        PreparationHandle preparation = call.preparation();
-        if (preparation != null && preparation.isCancelled()) {
+        if (call instanceof Callback.Prepare prepare && prepare.preparation().isCancelled()) {
             return CANCELLED;
         }
         return thrown == null ? SUCCEEDED : thrown instanceof RetryLater ? DEFERRED : FAILED;

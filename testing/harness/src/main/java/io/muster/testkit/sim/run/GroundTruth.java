@@ -7,7 +7,6 @@ import io.muster.agent.Partition;
 import io.muster.agent.core.port.Callback;
 import io.muster.agent.core.port.CallbackKind;
 import io.muster.agent.core.port.OwnershipHandle;
-import io.muster.agent.core.port.PreparationHandle;
 import io.muster.log.v1.OwnershipMode;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.Generation;
@@ -186,8 +185,11 @@ final class GroundTruth {
     /** A running call. A copy that advances is not stuck. */
     private record Progress(Callback call, long done) {
         static Progress of(Callback call) {
-            PreparationHandle preparation = call.preparation();
-            return new Progress(call, preparation == null ? 0 : preparation.done());
+            return new Progress(
+                    call,
+                    call instanceof Callback.Prepare prepare
+                            ? prepare.preparation().done()
+                            : 0);
         }
     }
 
@@ -321,7 +323,7 @@ final class GroundTruth {
                 && !serves
                 && (calls.isActing()
                         || led != null
-                        || (running != null && running.ownership() != null)
+                        || running instanceof Callback.OfOwnership
                         || cluster.checkpoints().awaitsResult(state.leader(), name))
                 && process.core().ownerships().stream()
                         .noneMatch(open -> open.partition().equals(name));
@@ -399,9 +401,9 @@ final class GroundTruth {
 
     /** Such a call is reported like a waiting hand-over (docs/ownership.md). */
     private static boolean isAwaitedAfterLapse(PartitionState state, @Nullable Callback running) {
-        return running != null
-                && running.kind() != CallbackKind.LEAD
-                && running.ownership() instanceof OwnershipHandle handle
+        return running instanceof Callback.OfOwnership call
+                && call.kind() != CallbackKind.LEAD
+                && call.ownership() instanceof OwnershipHandle handle
                 && handle.refusesActions()
                 && state.leader() == handle.nodeId()
                 && state.resource().ownership() != OwnershipMode.TOKEN_FENCED;

@@ -3,7 +3,6 @@ package io.muster.testkit.sim.node;
 import io.muster.agent.Ownership;
 import io.muster.agent.Partition;
 import io.muster.agent.core.port.Callback;
-import io.muster.agent.core.port.CallbackKind;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -44,8 +43,8 @@ public final class WorkRecord {
 
     void called(Callback call) {
         calls.put(call.id(), new Running(call.partition().resource(), clock.getAsLong()));
-        if (call.kind() == CallbackKind.RELEASE) {
-            longestLeadershipNs = Math.max(longestLeadershipNs, age(leadingSinceNs.remove(call.ownership())));
+        if (call instanceof Callback.Release release) {
+            longestLeadershipNs = Math.max(longestLeadershipNs, age(leadingSinceNs.remove(release.ownership())));
         }
     }
 
@@ -53,8 +52,8 @@ public final class WorkRecord {
         if (isLate(Objects.requireNonNull(calls.remove(call.id()))) || hasThrown) {
             failed(call.partition());
         }
-        if (call.kind() == CallbackKind.LEAD && !hasThrown) {
-            leadingSinceNs.put(call.ownership(), clock.getAsLong());
+        if (call instanceof Callback.Lead lead && !hasThrown) {
+            leadingSinceNs.put(lead.ownership(), clock.getAsLong());
         }
     }
 

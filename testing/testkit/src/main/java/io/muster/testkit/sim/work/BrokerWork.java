@@ -5,7 +5,6 @@ import io.muster.agent.Partition;
 import io.muster.agent.core.base.LocalData;
 import io.muster.agent.core.port.Callback;
 import io.muster.agent.core.port.CallbackKind;
-import io.muster.agent.core.port.PreparationHandle;
 import io.muster.agent.core.port.ReleaseOutcome;
 import io.muster.agent.core.port.WorkerThreads;
 import io.muster.testkit.sim.world.SimProcess;
@@ -47,8 +46,8 @@ public abstract class BrokerWork {
 
     private void runUnlessBlocked(Callback callback) {
         if (faults.blocks(host.brokerId(), CallFaults.Blocked.of(callback.kind()))) {
-            PreparationHandle preparation = callback.preparation();
-            if (preparation != null && !preparation.start()) {
+            if (callback instanceof Callback.Prepare prepare
+                    && !prepare.preparation().start()) {
                 host.process().after(0, () -> host.returned(callback, new CancellationException()));
                 return;
             }

@@ -54,8 +54,7 @@ public final class CallJournal {
 
         /** True if the last call was a {@code prepare} that failed, or a {@code lead} at this epoch that did. */
         public boolean hasFailed(long leaderEpoch) {
-            Ownership ownership = failed == null ? null : failed.ownership();
-            return failed != null && (ownership == null || ownership.epoch() == leaderEpoch);
+            return failed instanceof Callback.Lead lead ? lead.ownership().epoch() == leaderEpoch : failed != null;
         }
 
         /** True while a guarded action runs. */
@@ -150,7 +149,7 @@ public final class CallJournal {
             entry.changes++;
             entry.prepared |= kind == CallbackKind.PREPARE;
             entry.wasPrepared |= entry.prepared;
-            entry.led = kind == CallbackKind.LEAD ? callback.ownership() : null;
+            entry.led = callback instanceof Callback.Lead lead ? lead.ownership() : null;
         }
     }
 

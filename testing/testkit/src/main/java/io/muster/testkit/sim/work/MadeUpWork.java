@@ -16,7 +16,6 @@ import io.muster.testkit.sim.world.VirtualScheduler;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.CancellationException;
 import org.jspecify.annotations.Nullable;
@@ -114,20 +113,18 @@ final class MadeUpWork extends BrokerWork {
     @Override
     void run(Callback callback, long takesNs) {
         long slowNs = slow.callNs(host.image(), host.brokerId(), callback.partition(), callback.kind());
-        Ownership ownership = callback.ownership();
-        if (callback.kind() == CallbackKind.LEAD
+        if (callback instanceof Callback.Lead lead
                 && slowNs > 0
                 && callback.partition().number() % 4 == 0
-                && ownership != null
-                && GuardedActions.mayBegin(ownership)) {
-            actions.runInCall(ownership, slowNs);
+                && GuardedActions.mayBegin(lead.ownership())) {
+            actions.runInCall(lead.ownership(), slowNs);
         }
         work(callback, slowNs, 0, takesNs);
     }
 
     /** Spends the time of a slow, healthy call, in steps that notice a cancellation. */
     private void work(Callback callback, long leftNs, long silentNs, long takesNs) {
-        PreparationHandle preparation = callback.preparation();
+        PreparationHandle preparation = callback instanceof Callback.Prepare prepare ? prepare.preparation() : null;
         if (leftNs <= 0 || !slow.isOn() || (preparation != null && !preparation.start())) {
             finish(callback, takesNs);
             return;
@@ -143,7 +140,7 @@ final class MadeUpWork extends BrokerWork {
     }
 
     private void finish(Callback callback, long takesNs) {
-        Ownership led = callback.kind() == CallbackKind.LEAD ? callback.ownership() : null;
+        Ownership led = callback instanceof Callback.Lead lead ? lead.ownership() : null;
         UnfinishedLead mark = led == null
                 ? null
                 : new UnfinishedLead(
@@ -153,8 +150,8 @@ final class MadeUpWork extends BrokerWork {
             host.leadsUnderWay().add(mark);
         }
         Throwable failure = failure(callback, poison);
-        if (failure == null && callback.kind() == CallbackKind.PREPARE) {
-            prepare(callback, takesNs);
+        if (failure == null && callback instanceof Callback.Prepare prepare) {
+            prepare(prepare, takesNs);
             return;
         }
         host.process().after(takesNs, () -> {
@@ -165,8 +162,7 @@ final class MadeUpWork extends BrokerWork {
             if (mark != null) {
                 host.leadsUnderWay().remove(mark);
             }
-            if (callback.kind() == CallbackKind.DROP
-                    && !Objects.requireNonNull(callback.permit()).start()) {
+            if (callback instanceof Callback.Drop drop && !drop.permit().start()) {
                 host.returned(callback, null);
                 return;
             }
@@ -174,19 +170,19 @@ final class MadeUpWork extends BrokerWork {
                     && (failure == null || callback.kind() == CallbackKind.RELEASE)) {
                 callLog(callback);
             }
-            if (callback.kind() == CallbackKind.RELEASE || callback.kind() == CallbackKind.BEFORE_RELEASE) {
-                checkpoints.save(Objects.requireNonNull(callback.ownership()));
-            }
-            if (callback.kind() == CallbackKind.RELEASE) {
-                jobs.release(Objects.requireNonNull(callback.ownership()));
-                keyed.release(callback.ownership());
+            if (callback instanceof Callback.BeforeRelease before) {
+                checkpoints.save(before.ownership());
+            } else if (callback instanceof Callback.Release release) {
+                checkpoints.save(release.ownership());
+                jobs.release(release.ownership());
+                keyed.release(release.ownership());
             }
             if (led != null && failure == null) {
                 copies.lead(led);
                 jobs.lead(led);
                 keyed.lead(led);
-            } else if (callback.kind() == CallbackKind.BEFORE_RELEASE && failure == null) {
-                write(Objects.requireNonNull(callback.ownership()));
+            } else if (callback instanceof Callback.BeforeRelease before && failure == null) {
+                write(before.ownership());
                 copies.writeAll();
             } else if (callback.kind() == CallbackKind.DROP
                     || (callback.kind() == CallbackKind.RELEASE && bugs.dropsOnRelease())) {
@@ -207,8 +203,8 @@ final class MadeUpWork extends BrokerWork {
     }
 
     /** The copy is complete halfway through the call, so the leader may change before the call returns. */
-    private void prepare(Callback callback, long takesNs) {
-        PreparationHandle preparation = Objects.requireNonNull(callback.preparation());
+    private void prepare(Callback.Prepare callback, long takesNs) {
+        PreparationHandle preparation = callback.preparation();
         if (preparation.isCancelled() || !preparation.start()) {
             host.process().after(0, () -> host.returned(callback, new CancellationException()));
             return;

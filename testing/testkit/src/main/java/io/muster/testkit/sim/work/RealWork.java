@@ -9,7 +9,6 @@ import io.muster.agent.core.port.CallbackKind;
 import io.muster.agent.core.port.ElectionEntry;
 import io.muster.agent.core.port.WorkerThreads;
 import io.muster.agent.work.Application;
-import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -65,25 +64,12 @@ final class RealWork extends BrokerWork {
 
     /** Does to the simulated data what the call is expected to have done to the application's. */
     private void track(Callback callback, boolean succeeded) {
-        switch (callback.kind()) {
-            case PREPARE -> {
-                if (succeeded) {
-                    copies.caughtUp(callback.partition());
-                } else if (!Objects.requireNonNull(callback.preparation()).isCancelled()) {
-                    faults.countRefusedPrepare();
-                }
-            }
-            case LEAD -> {
-                if (succeeded) {
-                    copies.lead(Objects.requireNonNull(callback.ownership()));
-                }
-            }
-            case BEFORE_RELEASE, RELEASE, REPLICAS_CHANGED, PROPERTIES_CHANGED -> {}
-            case DROP -> {
-                if (!Objects.requireNonNull(callback.permit()).isRefused()) {
-                    copies.drop(callback.partition());
-                }
-            }
+        switch (callback) {
+            case Callback.Prepare _ when succeeded -> copies.caughtUp(callback.partition());
+            case Callback.Prepare call when !call.preparation().isCancelled() -> faults.countRefusedPrepare();
+            case Callback.Lead call when succeeded -> copies.lead(call.ownership());
+            case Callback.Drop call when !call.permit().isRefused() -> copies.drop(call.partition());
+            default -> {}
         }
     }
 
