@@ -3,18 +3,18 @@ package io.muster;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.broker.CodeTags;
+import io.muster.metadata.image.resource.Reserved;
 import java.time.DateTimeException;
 import java.time.ZoneId;
 import java.util.Map;
 
 /** The time zone of a singleton whose schedule names none. Each member with singletons publishes its default zone as a tag. Stateless. */
 final class JobZones {
-    private static final String TAG = "muster.time.zone";
 
     private JobZones() {}
 
     static Map<String, String> tag() {
-        return Map.of(TAG, ZoneId.systemDefault().getId());
+        return Reserved.timeZoneTag(ZoneId.systemDefault().getId());
     }
 
     /**
@@ -40,6 +40,6 @@ final class JobZones {
     }
 
     private static boolean has(Broker broker, String zone) {
-        return zone.equals(broker.configuredTags().get(TAG));
+        return Reserved.hasTimeZone(broker.configuredTags(), zone);
     }
 }

@@ -2,11 +2,12 @@ package io.muster;
 
 import io.muster.agent.ResourceDetails;
 import io.muster.agent.Workload;
+import io.muster.client.InternalAdmin;
 import io.muster.client.ResourceSpec;
 import io.muster.config.BrokerKeys;
 import io.muster.metadata.image.broker.CodeTags;
 import io.muster.metadata.image.broker.JobOrigins;
-import io.muster.metadata.image.resource.Resource;
+import io.muster.metadata.image.broker.Singleton;
 import io.muster.node.config.NodeConfig;
 import io.muster.text.OneLine;
 import java.time.Duration;
@@ -34,7 +35,7 @@ final class Singletons {
 
     static ResourceSpec spec(String name) {
         checkName(name, "a singleton");
-        return ResourceSpec.of(1, 1).onBrokersWith(CodeTags.of(name)).property(Resource.OPTIONAL_PROPERTY, "true");
+        return InternalAdmin.specOf(Singleton.DECLARED.request(name));
     }
 
     /**
@@ -43,8 +44,8 @@ final class Singletons {
      * @throws IllegalStateException if the resource is not that of a singleton
      */
     static void check(ResourceDetails resource) {
-        boolean hasTag = CodeTags.isRequiredBy(resource.name(), resource.requiredTags());
-        if (resource.partitions() > (hasTag ? 1 : 0)) {
+        if (resource.partitions() > 0
+                && !Singleton.is(resource.name(), resource.partitions(), resource.requiredTags())) {
             throw new IllegalStateException("The resource " + resource.name()
                     + " exists, but not as a singleton, so this job does not run. Give the job another name, or run 'muster resources delete "
                     + resource.name() + "' and restart a node.");

@@ -2,11 +2,10 @@ package io.muster.node.status;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
-import io.muster.metadata.image.resource.Resource;
+import io.muster.metadata.image.resource.Reserved;
 import io.muster.rpc.v1.ResourceInfo;
 import io.muster.text.Secrets;
 import java.util.List;
-import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
@@ -16,8 +15,6 @@ import java.util.regex.Pattern;
 final class Redaction {
     /** The log stores the description of a change as text. A value may contain anything, so the rest of that text goes too. */
     private static final Pattern CHANGED_PROPERTIES = Pattern.compile("(?s)(\\bnow has (?:.*?, )??properties ).*");
-
-    private static final Set<String> OWN_PROPERTIES = Set.of(Resource.OPTIONAL_PROPERTY, Resource.ELECTION_PROPERTY);
 
     private Redaction() {}
 
@@ -32,7 +29,7 @@ final class Redaction {
         }
         if (redacted instanceof ResourceInfo.Builder resource) {
             List.copyOf(resource.getPropertiesMap().keySet()).stream()
-                    .filter(key -> !OWN_PROPERTIES.contains(key))
+                    .filter(key -> !Reserved.isProperty(key))
                     .forEach(key -> resource.putProperties(key, Secrets.REDACTED));
         }
         return redacted.build();

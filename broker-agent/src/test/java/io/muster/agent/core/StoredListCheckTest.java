@@ -10,7 +10,7 @@ import io.muster.config.Settings;
 import io.muster.log.v1.BrokerState;
 import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.StateKind;
-import io.muster.metadata.image.broker.StoredLists;
+import io.muster.metadata.image.resource.Reserved;
 import io.muster.rpc.v1.Heartbeat;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -73,7 +73,8 @@ class StoredListCheckTest {
     @Test
     void aDurableReplicaThatItIsGivenLaterFailsWithoutACall() {
         rig.active();
-        assertThat(rig.sent.get(0).getRegister().getBroker().getTagsMap()).isEqualTo(StoredLists.markMissing(Map.of()));
+        assertThat(rig.sent.get(0).getRegister().getBroker().getTagsMap())
+                .isEqualTo(Reserved.withoutStoredList(Map.of()));
 
         rig.apply(rig.log.create("shards", StateKind.STATE_DURABLE, 1, ME, ME));
         rig.passWithLease(2000);

@@ -7,7 +7,7 @@ import io.muster.metadata.image.Checkpoint;
 import io.muster.metadata.image.JobRecord;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
-import io.muster.metadata.image.broker.CodeTags;
+import io.muster.metadata.image.broker.Singleton;
 import io.muster.metadata.image.resource.Resource;
 import io.muster.rpc.v1.JobInfo;
 import io.muster.rpc.v1.JobInfo.Activity;
@@ -63,7 +63,7 @@ public final class ObservedJobs {
             return isCurrent(entry, state) || !hasReportedAll(state); // a release may replace a job with other work
         }
         // A single time may be the cursor of other work, which must not be shown.
-        return CodeTags.isSingleton(state.resource())
+        return Singleton.is(state.resource())
                 && !hasReportedAll(state)
                 && saved.flatMap(each -> JobRecord.parse(each.value().toStringUtf8()))
                         .filter(record -> record.run().size() != 1)

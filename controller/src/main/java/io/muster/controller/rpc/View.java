@@ -15,8 +15,7 @@ import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.Operations;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
-import io.muster.metadata.image.broker.JobOrigins;
-import io.muster.metadata.image.broker.StoredLists;
+import io.muster.metadata.image.resource.Reserved;
 import io.muster.metadata.image.resource.Resource;
 import io.muster.metadata.log.ReplicationStatus;
 import io.muster.rpc.v1.BrokerInfo;
@@ -67,7 +66,7 @@ public final class View {
                 .setEndpoint(broker.endpoint())
                 .putAllEndpoints(new TreeMap<>(broker.endpoints()))
                 .setRack(broker.rack())
-                .putAllTags(new TreeMap<>(JobOrigins.withoutTag(StoredLists.withoutMark(broker.tags()))))
+                .putAllTags(new TreeMap<>(Reserved.shown(broker.tags())))
                 .setCapacity(broker.capacity())
                 .setLastContactMs(life.lastContactMs())
                 .setLeaseLeftMs(life.leaseLeftMs())

@@ -17,6 +17,7 @@ import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.broker.CodeTags;
 import io.muster.metadata.image.broker.JobOrigins;
+import io.muster.metadata.image.broker.Singleton;
 import io.muster.metadata.image.broker.StoredLists;
 import io.muster.metadata.image.resource.Resource;
 import io.muster.metadata.record.Feature;
@@ -105,7 +106,7 @@ class StoredDataTest {
         assertThat(JOBS)
                 .map(job -> image.resource(job).orElseThrow())
                 .allMatch(Resource::isOptional)
-                .allMatch(CodeTags::isSingleton);
+                .allMatch(Singleton::is);
         assertThat(image.resources())
                 .filteredOn(resource -> Candidacies.isElection(image, resource))
                 .map(Resource::name)

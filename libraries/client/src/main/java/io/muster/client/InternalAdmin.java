@@ -4,6 +4,7 @@ import io.muster.client.locate.KnownCluster;
 import io.muster.client.locate.VoterView;
 import io.muster.client.transport.Channels;
 import io.muster.error.MusterException;
+import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.NodeStatus;
 import io.muster.rpc.v1.ResourceInfo;
 import java.time.Duration;
@@ -20,8 +21,13 @@ public final class InternalAdmin {
         return new MusterAdmin(KnownCluster.ofNode(clusterId, voters, channels), channels, timeout);
     }
 
+    /** The spec of the resource that the request creates. */
+    public static ResourceSpec specOf(CreateResourceRequest request) {
+        return new ResourceSpec(request.toBuilder().clearName());
+    }
+
     public static ResourceSpec withReplicas(ResourceSpec spec, int replicas) {
-        return spec.withReplicas(replicas);
+        return new ResourceSpec(spec.toRequest("").setReplicas(replicas));
     }
 
     /** One node of {@link MusterAdmin#listNodes}, without what follows from the others. */

@@ -31,7 +31,7 @@ public final class ResourceSpec {
     /** Without a name. */
     private final CreateResourceRequest request;
 
-    private ResourceSpec(CreateResourceRequest.Builder request) {
+    ResourceSpec(CreateResourceRequest.Builder request) {
         boolean isDefault = request.getFailures().equals(FailurePolicy.getDefaultInstance());
         this.request = (isDefault ? request.clearFailures() : request).build();
     }
@@ -217,10 +217,6 @@ public final class ResourceSpec {
 
     ResourceSpec failing(FailurePolicy.Builder policy) {
         return with(request -> request.setFailures(policy));
-    }
-
-    ResourceSpec withReplicas(int replicas) {
-        return with(request -> request.setReplicas(replicas));
     }
 
     private ResourceSpec with(UnaryOperator<CreateResourceRequest.Builder> change) {

@@ -2,7 +2,6 @@ package io.muster.metadata.image;
 
 import io.muster.log.v1.PartitionLoadRecord;
 import io.muster.log.v1.PinRecord;
-import io.muster.metadata.image.resource.Resource;
 import org.jspecify.annotations.Nullable;
 import org.organicdesign.fp.collections.PersistentTreeMap;
 import org.roaringbitmap.RoaringBitmap;
@@ -115,9 +114,7 @@ final class PartitionSetsEdit {
     }
 
     private static int asElection(PartitionState state) {
-        return state.partition() == 0 && state.resource().policy().properties().containsKey(Resource.ELECTION_PROPERTY)
-                ? OWNED_ELECTION
-                : 0;
+        return state.partition() == 0 && state.resource().wasCreatedByEntry() ? OWNED_ELECTION : 0;
     }
 
     private static int whyLeaderless(PartitionState state) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.muster.metadata.image.broker.BrokerLimits;
 import io.muster.metadata.image.broker.CodeTags;
 import io.muster.metadata.image.broker.JobOrigins;
+import io.muster.metadata.image.resource.Reserved;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -29,7 +30,7 @@ class JobOriginsTest {
 
         assertThat(JobOrigins.in(tags)).isEqualTo(origins);
         assertThat(CodeTags.others(tags)).containsOnlyKeys("disk");
-        assertThat(JobOrigins.in(JobOrigins.withoutTag(tags))).isEqualTo(JobOrigins.NONE);
+        assertThat(JobOrigins.in(Reserved.shown(tags))).isEqualTo(JobOrigins.NONE);
     }
 
     @Test

@@ -2,7 +2,7 @@ package io.muster.agent.core.session;
 
 import io.muster.agent.core.base.AgentSettings;
 import io.muster.metadata.image.broker.BrokerLimits;
-import io.muster.metadata.image.broker.StoredLists;
+import io.muster.metadata.image.resource.Reserved;
 import io.muster.metadata.record.PeerVersion;
 import io.muster.rpc.v1.Registration;
 import io.muster.text.OneLine;
@@ -40,7 +40,7 @@ public final class Registrations {
                 .setPort(settings.port())
                 .setRack(settings.rack())
                 .setApplicationVersion(settings.applicationVersion())
-                .putAllTags(settings.lacksStoredList() ? StoredLists.markMissing(settings.tags()) : settings.tags())
+                .putAllTags(settings.lacksStoredList() ? Reserved.withoutStoredList(settings.tags()) : settings.tags())
                 .setCapacity(settings.capacity())
                 .setReplicaLimit(settings.replicaLimit())
                 .setMinFormatLevel(settings.minFormatLevel())

@@ -1,14 +1,9 @@
 package io.muster.controller.decide.resource;
 
-import io.muster.log.v1.FailurePolicy;
-import io.muster.log.v1.OwnershipMode;
-import io.muster.log.v1.ProofOfDeath;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
-import io.muster.metadata.image.broker.CodeTags;
-import io.muster.metadata.image.resource.Affinity;
+import io.muster.metadata.image.broker.Singleton;
 import io.muster.metadata.image.resource.Resource;
-import io.muster.metadata.image.resource.ResourcePolicy;
 import java.util.Comparator;
 import java.util.stream.Stream;
 
@@ -28,7 +23,7 @@ public final class UnusedNames {
     /** A fenced broker counts, because its entries and its singletons apply again when it returns. */
     private static boolean isUnused(MetadataImage image, PartitionState state) {
         Resource resource = image.resource(state.resource().id()).orElseThrow();
-        return isAsCreated(resource)
+        return Singleton.ELECTION.isAsCreated(resource)
                 && image.checkpoints().at(state.slot()).isEmpty()
                 && !image.sets().isPinned(state.slot())
                 && !image.isParked(state.slot())
@@ -36,21 +31,5 @@ public final class UnusedNames {
                 && image.resourceIndex().apart().stream()
                         .noneMatch(other -> other.affinity().apartFrom() == resource.id())
                 && image.brokerStream().noneMatch(broker -> broker.hasCode(resource));
-    }
-
-    private static boolean isAsCreated(Resource resource) {
-        return resource.isOptional()
-                && resource.isComplete()
-                && resource.ownership() == OwnershipMode.LEASED
-                && resource.policy()
-                        .equals(new ResourcePolicy(
-                                1,
-                                CodeTags.of(resource.name()),
-                                ProofOfDeath.PROOF_OF_DEATH_UNSPECIFIED,
-                                ResourcePolicy.NORMAL_WEIGHT,
-                                false,
-                                FailurePolicy.getDefaultInstance(),
-                                Affinity.FREE,
-                                EnterElection.PROPERTIES));
     }
 }

@@ -11,7 +11,7 @@ import io.muster.controller.placement.rules.VersionPreference;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
-import io.muster.metadata.image.broker.CodeTags;
+import io.muster.metadata.image.broker.Singleton;
 import io.muster.metadata.record.Feature;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -136,9 +136,7 @@ public final class Elections {
     }
 
     private boolean hasQueue(PartitionState state) {
-        return Feature.ELECTION_QUEUE.isIn(image.formatLevel())
-                && isExclusive(state)
-                && CodeTags.isSingleton(state.resource());
+        return Feature.ELECTION_QUEUE.isIn(image.formatLevel()) && isExclusive(state) && Singleton.is(state.resource());
     }
 
     /** An entry from before the queue has waited longest. A broker that only has the singleton's code comes after all candidates. */
@@ -354,7 +352,7 @@ public final class Elections {
     }
 
     private int entered(PartitionState state, int except, Question question) {
-        if (!CodeTags.isSingleton(state.resource())) {
+        if (!Singleton.is(state.resource())) {
             return NONE;
         }
         return newHost(

@@ -4,7 +4,7 @@ import io.muster.log.v1.CandidacyRecord;
 import io.muster.log.v1.Record;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
-import io.muster.metadata.image.broker.CodeTags;
+import io.muster.metadata.image.broker.Singleton;
 import io.muster.metadata.image.resource.Resource;
 import java.util.Comparator;
 import java.util.List;
@@ -28,14 +28,14 @@ public final class Candidacies {
     }
 
     private static Stream<Broker> candidates(MetadataImage image, Resource resource) {
-        return CodeTags.isSingleton(resource)
+        return Singleton.is(resource)
                 ? image.brokerStream().filter(broker -> broker.isLive() && broker.isCandidate(resource))
                 : Stream.empty();
     }
 
     /** True if an entry has created the resource, or it has a candidate. */
     public static boolean isElection(MetadataImage image, Resource resource) {
-        return resource.policy().properties().containsKey(Resource.ELECTION_PROPERTY)
+        return resource.wasCreatedByEntry()
                 || candidates(image, resource).findAny().isPresent();
     }
 

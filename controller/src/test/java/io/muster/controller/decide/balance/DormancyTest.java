@@ -22,7 +22,7 @@ import io.muster.log.v1.OperationKind;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.CodeTags;
 import io.muster.metadata.image.broker.HandledResources;
-import io.muster.metadata.image.resource.Resource;
+import io.muster.metadata.image.resource.Reserved;
 import io.muster.rpc.v1.AlterResourceRequest;
 import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.DeleteResourceRequest;
@@ -50,7 +50,7 @@ class DormancyTest {
                 .setPartitions(1)
                 .setReplicas(1)
                 .putAllRequiredTags(CODE)
-                .putProperties(Resource.OPTIONAL_PROPERTY, "true")
+                .putAllProperties(Reserved.OPTIONAL_PROPERTIES)
                 .build()));
     }
 
@@ -111,7 +111,7 @@ class DormancyTest {
 
         decider.run(AlterResource.of(AlterResourceRequest.newBuilder()
                 .setName("job")
-                .addRemovedProperties(Resource.OPTIONAL_PROPERTY)
+                .addAllRemovedProperties(Reserved.OPTIONAL_PROPERTIES.keySet())
                 .build()));
         assertThat(objections(1)).singleElement().asString().contains("job/0 would have no leader");
         kill(1);
@@ -125,8 +125,8 @@ class DormancyTest {
         AlterResource grow = new AlterResource(alter.clone().setPartitions(2).build());
         assertThatThrownBy(() -> decider.run(grow)).hasMessageContaining("it is a singleton");
 
-        decider.run(AlterResource.of(
-                alter.addRemovedProperties(Resource.OPTIONAL_PROPERTY).build()));
+        decider.run(AlterResource.of(alter.addAllRemovedProperties(Reserved.OPTIONAL_PROPERTIES.keySet())
+                .build()));
         assertThatThrownBy(() -> decider.run(grow)).hasMessageContaining("it is a singleton");
     }
 

@@ -15,6 +15,7 @@ import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.broker.HandledResources;
 import io.muster.metadata.image.broker.StoredLists;
+import io.muster.metadata.image.resource.Reserved;
 import io.muster.rpc.v1.AlterResourceRequest;
 import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.Registration;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.Test;
 /** A broker that does not list its stored partitions gets no durable work. */
 class StoredListsTest {
     private static final Map<String, String> LISTING = Map.of();
-    private static final Map<String, String> UNLISTED = StoredLists.markMissing(Map.of());
+    private static final Map<String, String> UNLISTED = Reserved.withoutStoredList(Map.of());
 
     private final Decider decider = Decider.cluster(0);
 

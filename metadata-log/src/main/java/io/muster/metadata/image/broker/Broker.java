@@ -7,6 +7,7 @@ import io.muster.log.v1.BrokerTraitsRecord;
 import io.muster.log.v1.BrokerVersion;
 import io.muster.log.v1.Duty;
 import io.muster.log.v1.Inventory;
+import io.muster.metadata.image.resource.Reserved;
 import io.muster.metadata.image.resource.Resource;
 import io.muster.net.HostPort;
 import java.util.Map;
@@ -99,7 +100,7 @@ public record Broker(
 
     /** The map that decides one of its {@link #tags}. Placement asks often, so this copies nothing. */
     private Map<String, String> sourceOf(String tag) {
-        return orders.traits().hasTags() && !CodeTags.is(tag)
+        return orders.traits().hasTags() && !Reserved.isCodeTag(tag)
                 ? orders.traits().getTags().getTagsMap()
                 : configuredTags;
     }

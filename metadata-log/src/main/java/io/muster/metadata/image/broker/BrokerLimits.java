@@ -1,5 +1,6 @@
 package io.muster.metadata.image.broker;
 
+import io.muster.metadata.image.resource.Reserved;
 import io.muster.rpc.v1.Registration;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
@@ -42,7 +43,7 @@ public final class BrokerLimits {
     /** The bytes that a registration needs for the handled resources, and for the {@link CodeTags} among its tags. */
     public static long namesBytes(Collection<String> resources, Map<String, String> tags) {
         Stream<String> ofTags = tags.entrySet().stream()
-                .filter(tag -> CodeTags.is(tag.getKey()))
+                .filter(tag -> Reserved.isCodeTag(tag.getKey()))
                 .flatMap(tag -> Stream.of(tag.getKey(), tag.getValue()));
         return Stream.concat(resources.stream(), ofTags)
                 .mapToLong(text -> FRAMING_BYTES + text.getBytes(StandardCharsets.UTF_8).length)

@@ -1,6 +1,6 @@
 package io.muster.metadata.image.broker;
 
-import io.muster.metadata.image.resource.Resource;
+import io.muster.metadata.image.resource.Reserved;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -10,17 +10,12 @@ import java.util.Set;
  * broker without one does not lead the replica that it already has. Stateless.
  */
 public final class CodeTags {
-    static final String PREFIX = "muster.runs.";
 
     private CodeTags() {}
 
     /** The tag of the processes that have the code of this resource. */
     public static Map<String, String> of(String resource) {
-        return Map.of(PREFIX + resource, "true");
-    }
-
-    static boolean is(String tag) {
-        return tag.startsWith(PREFIX);
+        return Map.of(Reserved.codeTag(resource), "true");
     }
 
     /** {@code tags} without those of these resources. */
@@ -29,7 +24,9 @@ public final class CodeTags {
             return tags;
         }
         Map<String, String> rest = new HashMap<>(tags);
-        rest.keySet().removeIf(tag -> is(tag) && resources.contains(tag.substring(PREFIX.length())));
+        rest.keySet()
+                .removeIf(tag ->
+                        Reserved.resourceOf(tag).filter(resources::contains).isPresent());
         return rest;
     }
 
@@ -43,18 +40,13 @@ public final class CodeTags {
         return required.entrySet().containsAll(of(resource).entrySet());
     }
 
-    /** True if the resource has one partition, which only brokers with its code may lead. */
-    public static boolean isSingleton(Resource resource) {
-        return resource.partitions() == 1 && isRequiredBy(resource.name(), resource.requiredTags());
-    }
-
     /** True if {@code carried} lacks a code tag of {@code required}. */
     public static boolean lacksAny(Map<String, String> carried, Map<String, String> required) {
         if (required.isEmpty()) {
             return false;
         }
         for (Map.Entry<String, String> tag : required.entrySet()) {
-            if (tag.getKey().startsWith(PREFIX) && !tag.getValue().equals(carried.get(tag.getKey()))) {
+            if (Reserved.isCodeTag(tag.getKey()) && !tag.getValue().equals(carried.get(tag.getKey()))) {
                 return true;
             }
         }
@@ -64,9 +56,9 @@ public final class CodeTags {
     /** The ordinary tags of {@code replacement}, and the code tags of {@code original}. */
     public static Map<String, String> replaceOthers(Map<String, String> original, Map<String, String> replacement) {
         Map<String, String> tags = new HashMap<>(replacement);
-        tags.keySet().removeIf(name -> name.startsWith(PREFIX));
+        tags.keySet().removeIf(Reserved::isCodeTag);
         original.forEach((name, value) -> {
-            if (name.startsWith(PREFIX)) {
+            if (Reserved.isCodeTag(name)) {
                 tags.put(name, value);
             }
         });

@@ -1,5 +1,6 @@
 package io.muster.metadata.image.broker;
 
+import io.muster.metadata.image.resource.Reserved;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -18,8 +19,6 @@ import java.util.stream.Collectors;
  * @param digests by the name of the job
  */
 public record JobOrigins(String application, Map<String, String> digests) {
-    /** It has the prefix of the code tags, so operators cannot change it. No job can have this name. */
-    private static final String TAG = CodeTags.PREFIX + "@origins";
 
     private static final Pattern VALUE = Pattern.compile("([a-z0-9.]*):((?:[0-9a-f]{2})*+)");
 
@@ -40,7 +39,7 @@ public record JobOrigins(String application, Map<String, String> digests) {
 
     /** Reads the tags of a process. */
     public static JobOrigins in(Map<String, String> tags) {
-        Matcher value = VALUE.matcher(tags.getOrDefault(TAG, ""));
+        Matcher value = VALUE.matcher(Reserved.origins(tags));
         if (!value.matches()) {
             return NONE;
         }
@@ -65,20 +64,13 @@ public record JobOrigins(String application, Map<String, String> digests) {
         }
         String listed =
                 jobs(tags).stream().map(job -> digests.getOrDefault(job, "")).collect(Collectors.joining("."));
-        return Map.of(TAG, listed + ":" + HexFormat.of().formatHex(application.getBytes(StandardCharsets.UTF_8)));
-    }
-
-    /** The tags as users see them. */
-    public static Map<String, String> withoutTag(Map<String, String> tags) {
-        Map<String, String> shown = new HashMap<>(tags);
-        shown.remove(TAG);
-        return shown;
+        return Reserved.originsTag(
+                listed + ":" + HexFormat.of().formatHex(application.getBytes(StandardCharsets.UTF_8)));
     }
 
     private static List<String> jobs(Map<String, String> tags) {
         return tags.keySet().stream()
-                .filter(tag -> CodeTags.is(tag) && !tag.equals(TAG))
-                .map(tag -> tag.substring(CodeTags.PREFIX.length()))
+                .flatMap(tag -> Reserved.resourceOf(tag).stream())
                 .sorted()
                 .toList();
     }

@@ -2,9 +2,8 @@ package io.muster.metadata.image.broker;
 
 import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.StateKind;
+import io.muster.metadata.image.resource.Reserved;
 import io.muster.metadata.image.resource.Resource;
-import java.util.HashMap;
-import java.util.Map;
 
 /**
  * Which resources need a broker that lists its stored partitions, and which brokers do not list them. Without that list, a start with a wrong
@@ -12,7 +11,6 @@ import java.util.Map;
  * other broker has the list, needs none, or last registered under a release before 0.6.0. Stateless.
  */
 public final class StoredLists {
-    private static final String MISSING_TAG = "muster.lists.partitions";
 
     private StoredLists() {}
 
@@ -27,21 +25,7 @@ public final class StoredLists {
     }
 
     public static boolean isMissingOn(Broker broker) {
-        return broker.configuredTags().containsKey(MISSING_TAG);
-    }
-
-    /** The tags with which a broker without the list registers. */
-    public static Map<String, String> markMissing(Map<String, String> tags) {
-        Map<String, String> marked = new HashMap<>(tags);
-        marked.put(MISSING_TAG, "false");
-        return marked;
-    }
-
-    /** The tags as users see them. */
-    public static Map<String, String> withoutMark(Map<String, String> tags) {
-        Map<String, String> shown = new HashMap<>(tags);
-        shown.remove(MISSING_TAG);
-        return shown;
+        return Reserved.lacksStoredList(broker.configuredTags());
     }
 
     /** What an application without the list must do, in whole sentences. */

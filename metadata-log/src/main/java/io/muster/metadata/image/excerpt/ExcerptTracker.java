@@ -6,7 +6,7 @@ import io.muster.metadata.image.ImageDelta;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
-import io.muster.metadata.image.broker.CodeTags;
+import io.muster.metadata.image.broker.Singleton;
 import io.muster.rpc.v1.ExcerptScope;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -254,7 +254,7 @@ public final class ExcerptTracker {
                 if (state == null || !state.concerns(broker)) {
                     continue;
                 }
-                if (CodeTags.isSingleton(state.resource())) {
+                if (Singleton.is(state.resource())) {
                     followAll(pending, now);
                 } else if (state.resource().isReplicated()) {
                     Arrays.stream(state.replicas()).forEach(id -> follow(id, pending));

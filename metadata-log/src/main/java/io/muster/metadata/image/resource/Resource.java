@@ -31,12 +31,6 @@ public record Resource(
     /** Most partitions of one resource. */
     public static final int PARTITIONS_MAX = 1_000_000;
 
-    /** The reserved property that makes a resource {@linkplain #isOptional optional}. */
-    public static final String OPTIONAL_PROPERTY = "muster.optional";
-
-    /** The reserved property of a singleton that the first entry in an election has created. */
-    public static final String ELECTION_PROPERTY = "muster.election";
-
     /** True for a stateless singleton that need not be served while no running broker can run it. */
     public boolean isOptional() {
         return partitions == 1 && !isDurable() && hasOptionalProperty();
@@ -44,7 +38,12 @@ public record Resource(
 
     /** The part of {@link #isOptional} that a resize does not change. */
     public boolean hasOptionalProperty() {
-        return "true".equals(policy.properties().get(OPTIONAL_PROPERTY));
+        return Reserved.isOptional(policy.properties());
+    }
+
+    /** True if the first entry in an election has created it. */
+    public boolean wasCreatedByEntry() {
+        return Reserved.isElection(policy.properties());
     }
 
     /** Wanted replicas of each partition. */

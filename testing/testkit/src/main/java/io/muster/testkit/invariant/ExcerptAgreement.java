@@ -2,7 +2,7 @@ package io.muster.testkit.invariant;
 
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
-import io.muster.metadata.image.broker.CodeTags;
+import io.muster.metadata.image.broker.Singleton;
 import io.muster.metadata.image.resource.Resource;
 import java.util.Arrays;
 import java.util.Set;
@@ -26,7 +26,7 @@ final class ExcerptAgreement {
                 if (state.concerns(broker)) {
                     concerning++;
                     check(broker, state, excerpt, whole);
-                    if (CodeTags.isSingleton(resource)) {
+                    if (Singleton.is(resource)) {
                         whole.brokers().forEach(each -> needed.add(each.id()));
                     } else if (resource.isReplicated()) {
                         Arrays.stream(state.replicas()).forEach(needed::add);

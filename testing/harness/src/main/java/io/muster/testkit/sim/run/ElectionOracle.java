@@ -13,7 +13,7 @@ import io.muster.metadata.image.ImageDelta.PartitionChange;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
-import io.muster.metadata.image.broker.CodeTags;
+import io.muster.metadata.image.broker.Singleton;
 import io.muster.metadata.image.resource.Resource;
 import io.muster.testkit.invariant.Exemption;
 import io.muster.testkit.sim.nemesis.DeployGates;
@@ -138,7 +138,7 @@ final class ElectionOracle {
         List<ElectionEntry> entries = processes()
                 .flatMap(each -> each.candidate().entry(name).stream())
                 .toList();
-        if (resource != null && !CodeTags.isSingleton(resource)) {
+        if (resource != null && !Singleton.is(resource)) {
             return unless(entries.stream().noneMatch(entry -> entry.refusal().isEmpty()), "a refusal is not reported");
         }
         if (resource != null && resource.isPaused()) {

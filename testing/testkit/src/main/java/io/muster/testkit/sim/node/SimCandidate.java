@@ -9,7 +9,7 @@ import io.muster.agent.core.port.CallbackKind;
 import io.muster.agent.core.port.ElectionEntries;
 import io.muster.agent.core.port.ElectionEntry;
 import io.muster.metadata.image.PartitionState;
-import io.muster.metadata.image.broker.CodeTags;
+import io.muster.metadata.image.broker.Singleton;
 import io.muster.metadata.image.resource.Resource;
 import io.muster.testkit.sim.work.BrokerWork;
 import io.muster.testkit.sim.work.WorkHost;
@@ -134,7 +134,7 @@ public final class SimCandidate {
     }
 
     private boolean needsEntry(Resource resource) {
-        return mayEnter(resource.name()) && CodeTags.isSingleton(resource);
+        return mayEnter(resource.name()) && Singleton.is(resource);
     }
 
     /** True if only an entry would let this process run the partition, and it has none that the log has recorded. */

@@ -12,6 +12,7 @@ import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.CodeTags;
+import io.muster.metadata.image.resource.Reserved;
 import io.muster.metadata.image.resource.Resource;
 import io.muster.rpc.v1.AlterResourceRequest;
 import io.muster.rpc.v1.ChangeOptions;
@@ -88,7 +89,7 @@ public final class ResourceOrders {
                 ask(
                         request(job, 1, 1, StateKind.STATE_NONE, OwnershipMode.LEASED)
                                 .putAllRequiredTags(CodeTags.of(job))
-                                .putProperties(Resource.OPTIONAL_PROPERTY, "true"),
+                                .putAllProperties(Reserved.OPTIONAL_PROPERTIES),
                         false);
             }
         }

@@ -8,7 +8,7 @@ import io.muster.log.v1.Record;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
-import io.muster.metadata.image.broker.CodeTags;
+import io.muster.metadata.image.broker.Singleton;
 import io.muster.testkit.invariant.Exemption;
 import io.muster.testkit.invariant.HandledWork;
 import io.muster.testkit.invariant.ReplicaLimits;
@@ -103,7 +103,7 @@ public class Rounds {
                 ? applied.batch().getRecordsList().stream().anyMatch(Record::hasCandidacy)
                 : applied.delta().partitions().stream()
                         .allMatch(change -> change.after() != null
-                                && CodeTags.isSingleton(change.after().resource()));
+                                && Singleton.is(change.after().resource()));
     }
 
     /** Runs for about {@code minutes} of simulated time. */
