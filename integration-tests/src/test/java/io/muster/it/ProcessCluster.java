@@ -9,6 +9,7 @@ import io.grpc.StatusRuntimeException;
 import io.muster.client.transport.Channels;
 import io.muster.config.ports.ClusterLayout;
 import io.muster.config.ports.FreePorts;
+import io.muster.metadata.storage.StorageDirectory;
 import io.muster.rpc.v1.AdminServiceGrpc;
 import io.muster.rpc.v1.BrokerInfo;
 import io.muster.rpc.v1.CanStopReply;
@@ -101,7 +102,7 @@ final class ProcessCluster extends ObservedCluster implements AutoCloseable {
             config.putAll(settings);
             config.values().removeIf(String::isEmpty);
             Path file = ClusterLayout.write(layout.configFile(id), config);
-            layout.format(id, CLUSTER_ID);
+            StorageDirectory.format(layout.dataDir(id), CLUSTER_ID, id, false);
             nodes.add(new NodeProcess(
                     id, layout.dataDir(id), file, hosts, layout.listener(id).port(), http, nodeArgs));
         }

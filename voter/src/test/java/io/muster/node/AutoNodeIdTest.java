@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.muster.Muster;
-import io.muster.metadata.storage.NodeId;
 import io.muster.metadata.storage.StorageDirectory;
 import io.muster.metadata.storage.StorageIdentity;
+import io.muster.net.NodeId;
 import io.muster.node.config.NodeConfig;
 import io.muster.node.config.NodeConfigReader;
 import java.nio.file.Path;

@@ -64,7 +64,8 @@ public final class LocalCluster implements AutoCloseable {
         this.layout = new ClusterLayout(root, voters, count, id -> PortBlock.HOST, ports::next);
         this.voterList = layout.voterList(layout::quorumListener);
         this.http = IntStream.generate(ports::next).limit(count).toArray();
-        IntStream.rangeClosed(1, count).forEach(id -> layout.format(id, CLUSTER_ID));
+        IntStream.rangeClosed(1, count)
+                .forEach(id -> StorageDirectory.format(layout.dataDir(id), CLUSTER_ID, id, false));
         this.admin = MusterAdmin.connect(
                 IntStream.rangeClosed(1, count).mapToObj(this::address).collect(Collectors.joining(",")));
     }

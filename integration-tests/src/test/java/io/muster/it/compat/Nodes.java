@@ -12,6 +12,7 @@ import io.muster.config.ports.ClusterLayout;
 import io.muster.config.ports.FreePorts;
 import io.muster.it.jvm.ClusterClient;
 import io.muster.it.jvm.JvmNode;
+import io.muster.metadata.storage.StorageDirectory;
 import io.muster.rpc.v1.ResourceInfo;
 import io.muster.testkit.witness.WitnessWorkload;
 import java.io.IOException;
@@ -79,7 +80,7 @@ public final class Nodes extends ClusterClient implements AutoCloseable {
             Map<String, String> config = cluster.layout.fileSettings(id, cluster.ports.next());
             config.putAll(DEFAULTS);
             config.putAll(settings);
-            cluster.layout.format(id, CLUSTER_ID);
+            StorageDirectory.format(cluster.layout.dataDir(id), CLUSTER_ID, id, false);
             cluster.nodes.add(new JvmNode(cluster.layout.configFile(id), config, workloads));
         }
         return cluster;

@@ -24,6 +24,7 @@ import io.muster.log.v1.Record;
 import io.muster.log.v1.ResourceSizeRecord;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.snapshot.SnapshotFile;
+import io.muster.metadata.storage.StorageDirectory;
 import io.muster.rpc.v1.AlterResourceRequest;
 import io.muster.rpc.v1.StartOperationRequest;
 import java.nio.file.Files;
@@ -152,7 +153,7 @@ class RestoredGrowthTest {
             settings.put("broker.heartbeat.interval.ms", "200");
             settings.put("balance.interval.ms", "200");
             ClusterLayout.write(layout.configFile(id), settings);
-            layout.format(id, clusterId);
+            StorageDirectory.format(layout.dataDir(id), clusterId, id, false);
             start(id);
         }
         await().atMost(TIMEOUT)

@@ -1,8 +1,8 @@
 package io.muster.config;
 
 import io.muster.config.KeyType.Form;
-import io.muster.metadata.storage.NodeId;
 import io.muster.net.HostPort;
+import io.muster.net.NodeId;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,7 +1,7 @@
 package io.muster.config;
 
-import io.muster.metadata.storage.NodeId;
 import io.muster.net.HostPort;
+import io.muster.net.NodeId;
 import java.util.List;
 import java.util.Optional;
 

@@ -2,7 +2,7 @@ package io.muster.security;
 
 import io.muster.config.SecurityKeys;
 import io.muster.config.SharedIdentity;
-import io.muster.metadata.storage.NodeId;
+import io.muster.net.NodeId;
 import java.net.URI;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateParsingException;

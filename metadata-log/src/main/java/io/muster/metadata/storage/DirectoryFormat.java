@@ -2,6 +2,7 @@ package io.muster.metadata.storage;
 
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
+import io.muster.net.NodeId;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;

@@ -3,6 +3,7 @@ package io.muster.metadata.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.muster.net.NodeId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

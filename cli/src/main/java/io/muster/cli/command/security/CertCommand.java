@@ -13,7 +13,7 @@ import io.muster.cli.output.Json;
 import io.muster.cli.output.OutputOption;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
-import io.muster.metadata.storage.NodeId;
+import io.muster.net.NodeId;
 import io.muster.security.Principal;
 import io.muster.security.SecurityFiles;
 import java.io.PrintWriter;

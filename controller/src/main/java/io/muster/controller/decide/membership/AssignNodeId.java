@@ -10,7 +10,7 @@ import io.muster.log.v1.NodeIdRecord;
 import io.muster.log.v1.Record;
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
-import io.muster.metadata.storage.NodeId;
+import io.muster.net.NodeId;
 import io.muster.rpc.v1.AssignNodeIdReply;
 import io.muster.rpc.v1.AssignNodeIdRequest;
 import io.muster.text.OneLine;

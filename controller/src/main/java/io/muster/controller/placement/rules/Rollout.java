@@ -3,7 +3,7 @@ package io.muster.controller.placement.rules;
 import io.muster.log.v1.BrokerVersion;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
-import io.muster.metadata.storage.NodeId;
+import io.muster.net.NodeId;
 
 /**
  * The deploy that an image shows. The <em>incoming</em> version is that of the unfenced broker that most recently joined or changed its

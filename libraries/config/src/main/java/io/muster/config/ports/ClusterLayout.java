@@ -1,6 +1,5 @@
 package io.muster.config.ports;
 
-import io.muster.metadata.storage.StorageDirectory;
 import io.muster.net.HostPort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -60,11 +59,6 @@ public final class ClusterLayout {
 
     public Path configFile(int id) {
         return root.resolve("node-" + id + ".properties");
-    }
-
-    /** Formats a node's empty data directory. */
-    public void format(int id, String clusterId) {
-        StorageDirectory.format(dataDir(id), clusterId, id, false);
     }
 
     /** Returns the settings of a node in a new, mutable map. */

@@ -1,7 +1,7 @@
 package io.muster.testkit.sim.nemesis;
 
 import io.muster.agent.Partition;
-import io.muster.metadata.storage.NodeId;
+import io.muster.net.NodeId;
 import io.muster.testkit.sim.node.SimBroker;
 import io.muster.testkit.sim.node.SimCluster;
 import io.muster.testkit.sim.node.SimNode;

@@ -1,7 +1,7 @@
 package io.muster.testkit.sim.node;
 
 import io.muster.controller.decide.PieceLimits;
-import io.muster.metadata.storage.NodeId;
+import io.muster.net.NodeId;
 
 /**
  * The size and configuration of a simulated cluster.

@@ -10,7 +10,7 @@ import io.muster.metadata.image.broker.HandledResources;
 import io.muster.metadata.image.resource.Affinity;
 import io.muster.metadata.image.resource.Resource;
 import io.muster.metadata.record.LogCodec;
-import io.muster.metadata.storage.NodeId;
+import io.muster.net.NodeId;
 import io.muster.testkit.invariant.HandledWork;
 import java.util.Collections;
 import java.util.EnumSet;

@@ -1,4 +1,4 @@
-package io.muster.metadata.storage;
+package io.muster.net;
 
 /**
  * The valid range of node ids. Used by the config check, by the format of a directory and by registration. Stateless.
