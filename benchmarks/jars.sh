@@ -8,7 +8,7 @@ tree=$(mktemp)
 trap 'rm -f "$tree"' EXIT
 
 printf '| artifact | jars | size |\n|---|---|---|\n'
-for path in libraries/client broker-agent voter packaging/embedded; do
+for path in client broker-agent voter packaging/embedded; do
     module=${path##*/}
     if [[ $module == embedded ]]; then # its jar contains most dependencies, and its published POM lists the rest
         project=(-f "$path/target/dependency-reduced-pom.xml")
@@ -21,7 +21,7 @@ for path in libraries/client broker-agent voter packaging/embedded; do
         jar=$artifact-$its_version.jar
         case $artifact in
             # The distribution has these in one jar, without Ratis's own gRPC.
-            muster-quorum) jars+=("libraries/quorum/target/$jar") ;;
+            muster-quorum) jars+=("quorum/target/$jar") ;;
             ratis-*) jars+=("${MAVEN_REPOSITORY:-$HOME/.m2/repository}/org/apache/ratis/$artifact/$its_version/$jar") ;;
             *) if [[ -e $dist/lib/$jar ]]; then jars+=("$dist/lib/$jar"); fi ;; # the others are relocated into the jar of the broker agent
         esac

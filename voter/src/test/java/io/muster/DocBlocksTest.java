@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class DocBlocksTest {
     private static final Path ROOT = Path.of("..");
     private static final List<String> TEST_MODULES =
-            List.of("voter", "packaging/spring-boot-starter", "integration-tests");
+            List.of("voter", "integrations/spring-boot-starter", "integration-tests");
     private static final Pattern BLOCK = Pattern.compile("(?ms)^[ >]*((`{3,}|~{3,})[^\n]*)\n.*?(^[ >]*\\2|\\z)");
 
     /** The text of the pages whose blocks need a test. */

@@ -19,11 +19,11 @@ class DeclaredSurfaceTest {
     void configKeys() throws IOException {
         Set<String> lines = new TreeSet<>(ConfigSurface.of(ConfigKeys.all()));
         Sources.find(
-                        "packaging/spring-boot-starter/src/main/resources/META-INF/spring-configuration-metadata.json",
+                        "integrations/spring-boot-starter/src/main/resources/META-INF/spring-configuration-metadata.json",
                         "\"name\": \"(.*)\"")
                 .forEach(property -> lines.add("spring " + property));
         // applications name it in spring.autoconfigure.exclude
-        Sources.find("packaging/spring-boot-starter/src/main/resources/META-INF/spring", "(io\\.muster\\S+)")
+        Sources.find("integrations/spring-boot-starter/src/main/resources/META-INF/spring", "(io\\.muster\\S+)")
                 .forEach(type -> lines.add("spring auto-configuration " + type));
         Baseline.named("config").check(lines);
     }

@@ -48,8 +48,8 @@ class ShippedFilesIT {
                 "libraries/base",
                 "metadata-log",
                 "libraries/config",
-                "libraries/client",
-                "libraries/quorum",
+                "client",
+                "quorum",
                 "controller",
                 "broker-agent",
                 "voter",
@@ -105,7 +105,7 @@ class ShippedFilesIT {
     @ParameterizedTest
     @CsvSource({
         "libraries/base, io/muster/error/.*",
-        "libraries/client, io/muster/(error|client|routes)/.*",
+        "client, io/muster/(error|client|routes)/.*",
         "broker-agent, io/muster/(?!testkit/).*",
         "voter, io/muster/(?!testkit/).*",
         "testing/testkit, .*"

@@ -102,7 +102,7 @@ final class RaftOracle implements AutoCloseable {
         return """
                 %s is violated with seed %d: %s
                 A seed repeats the faults, but not the order of the threads. Replay it with:
-                  mvn -B test -pl libraries/quorum -am -Dsurefire.failIfNoSpecifiedTests=false -Dtest='RaftOracleTest#aLongRun*' -Dmuster.oracle.seed=%d
+                  mvn -B test -pl quorum -am -Dsurefire.failIfNoSpecifiedTests=false -Dtest='RaftOracleTest#aLongRun*' -Dmuster.oracle.seed=%d
                 The whole trace is in %s. Entries are term:index; "a > b" is a request of a, and "a < b" the reply of b. It ends with:
                 %s""".formatted(
                         violation.rule(),

@@ -33,7 +33,7 @@ class FindingsTest {
                 .toList();
         assertThat(names)
                 .allSatisfy(name ->
-                        assertThat(Path.of("../../docs/runbooks", name + ".md")).exists());
+                        assertThat(Path.of("../docs/runbooks", name + ".md")).exists());
         return names;
     }
 

@@ -5,7 +5,6 @@
     <groupId>io.muster</groupId>
     <artifactId>muster</artifactId>
     <version>0.7.0-SNAPSHOT</version>
-    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>muster-client</artifactId>
   <name>Muster :: client</name>
@@ -13,7 +12,7 @@
 
   <properties>
     <api.jar.phase>package</api.jar.phase>
-    <api.sources>src/main/java;../base/src/main/java</api.sources>
+    <api.sources>src/main/java;../libraries/base/src/main/java</api.sources>
   </properties>
 
   <dependencies>

@@ -5,7 +5,6 @@
     <groupId>io.muster</groupId>
     <artifactId>muster</artifactId>
     <version>0.7.0-SNAPSHOT</version>
-    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>muster-quorum</artifactId>
   <name>Muster :: quorum</name>
