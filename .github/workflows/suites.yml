@@ -1,4 +1,4 @@
-# Runs suites of .ci/full, each in its own job. The gate and the nightly run call it.
+# Runs suites of .ci/full, each shard in its own job. The gate and the nightly run call it.
 name: Suites
 
 on:

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
-@Tag("behaviour")
+@Tag("upgrade-3")
 class DebuggedDevTest {
     /** Longer than the default session timeout. */
     private static final long BREAKPOINT_MS = 4_000;

@@ -63,7 +63,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * and each parameter gets the extreme values of its type in turn.
  */
 @NullUnmarked
-@Tag("clusters")
+@Tag("applications-4")
 @Timeout(180)
 class ExtremeValuesTest implements TestWorkload {
     private static final Duration SOON = Duration.ofSeconds(60);

@@ -46,7 +46,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members that have only a cluster name, the voters, an id and a directory. */
 @Timeout(180)
-@Tag("clusters")
+@Tag("applications-4")
 class NamedClusterTest implements Workload {
     private static final Duration SOON = Duration.ofSeconds(60);
 

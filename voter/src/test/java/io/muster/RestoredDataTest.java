@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Node 1 is the voter. Broker 2 has the only replica of a partition, and keeps its data and its {@code log.dir} on one disk. */
 @Timeout(180)
-@Tag("clusters")
+@Tag("applications-4")
 class RestoredDataTest implements Workload {
     private static final Duration SOON = Duration.ofSeconds(60);
 

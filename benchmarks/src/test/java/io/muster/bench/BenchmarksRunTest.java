@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
 /** Benchmarks run at a small size, and print the rows that {@code docs/benchmarks.md} publishes. No time is checked. */
-@Tag("benchmarks")
+@Tag("packaging-4")
 class BenchmarksRunTest {
     @Test
     void placement() throws Throwable {

@@ -74,7 +74,7 @@ class MusterCommandTest {
     }
 
     @Test
-    @Tag("commands")
+    @Tag("operations-1")
     void everySubcommandIsSuggestedWithoutItsGroup() {
         Map<String, List<String>> groups = new TreeMap<>();
         ALL.forEach((group, command) -> command.getSubcommands().forEach((name, sub) -> {

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The generation that a restore or a recovery chooses. The backup names one broker, which is running. */
-@Tag("clusters")
+@Tag("applications-4")
 class RestoreCommandTest {
     private static final String CLUSTER = StorageIdentity.randomUuid();
 

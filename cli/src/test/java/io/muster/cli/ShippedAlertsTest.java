@@ -56,7 +56,7 @@ class ShippedAlertsTest {
     private static final Pattern METRIC = Pattern.compile("\\b(?:muster|ratis|jvm|process|system)_[a-z0-9_]+\\b");
 
     @Test
-    @Tag("page")
+    @Tag("operations-3")
     void promtoolAcceptsTheRulesAndTheyFireWhenTheyShould() throws Exception {
         Optional<Path> promtool = onPath("promtool");
         Assumptions.assumeTrue(promtool.isPresent(), "promtool is not installed (Debian package prometheus)");

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Commands against a node that requires TLS. */
-@Tag("tls")
+@Tag("faults-2")
 class TlsAdviceTest {
     @Test
     void aMissingCertificatePointsToConfig(@TempDir Path dir) {

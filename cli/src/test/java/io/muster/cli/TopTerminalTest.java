@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs {@code muster top} on a pseudo-terminal, provided by util-linux's {@code script}. */
 @EnabledOnOs(OS.LINUX)
-@Tag("commands")
+@Tag("operations-1")
 class TopTerminalTest {
     private static final String SESSION = """
             stty -g >before

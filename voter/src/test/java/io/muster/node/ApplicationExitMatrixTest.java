@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** {@link System#exit} in every {@link Place}, and every {@link Deed} in a shutdown hook, in a JVM of its own. */
 @Timeout(180)
-@Tag("leases")
+@Tag("faults-1")
 class ApplicationExitMatrixTest {
     private static final Duration SOON = Duration.ofSeconds(90);
     private static final AtomicInteger NUMBER = new AtomicInteger();

@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * ApplicationExitMatrixTest}.
  */
 @Timeout(180)
-@Tag("clusters")
+@Tag("applications-4")
 class ApplicationMatrixTest {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final Set<Deed> ENDING = EnumSet.of(Deed.CLOSE, Deed.RE_ENTER);

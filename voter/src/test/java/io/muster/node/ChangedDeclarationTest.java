@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A release declares a resource durable that exists without state. */
 @Timeout(180)
-@Tag("clusters")
+@Tag("applications-4")
 class ChangedDeclarationTest {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final ResourceSpec STATELESS = ResourceSpec.of(2, 1);

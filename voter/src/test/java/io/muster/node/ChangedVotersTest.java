@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The voters come back at other addresses, or with other disks. */
-@Tag("clusters")
+@Tag("applications-4")
 class ChangedVotersTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

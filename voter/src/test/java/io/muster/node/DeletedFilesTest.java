@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A clean-up deletes {@code log.dir} under running voters. */
 @Timeout(180)
-@Tag("disk")
+@Tag("storage-1")
 class DeletedFilesTest {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final Duration BRIEFLY = Duration.ofSeconds(5);

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three voters and three more brokers, so that each voter feeds a broker of another node. */
 @Timeout(240)
-@Tag("recovery")
+@Tag("quorum-3")
 class DivergedVoterTest {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final Duration REPORTED = Duration.ofSeconds(10);

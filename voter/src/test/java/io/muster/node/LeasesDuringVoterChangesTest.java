@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Node 1 is the initial voter and the only bootstrap server of broker 2. Nodes 3 and 4 become voters without being brokers. */
-@Tag("quorum")
+@Tag("quorum-7")
 class LeasesDuringVoterChangesTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 

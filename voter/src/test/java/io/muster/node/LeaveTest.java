@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("clusters")
+@Tag("applications-4")
 class LeaveTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final LeaveResult LEFT = new LeaveResult(true, List.of());

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A stop does not wait five minutes for the work that has called it. */
-@Tag("clusters")
+@Tag("applications-4")
 class OwnStopTest {
     private static final int EXIT_CODE = 7;
 

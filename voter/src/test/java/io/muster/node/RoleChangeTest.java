@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(180)
-@Tag("clusters")
+@Tag("applications-4")
 class RoleChangeTest {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final Duration QUIET = Duration.ofSeconds(2);

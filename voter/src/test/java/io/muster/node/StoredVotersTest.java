@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** A broker whose configured server is gone, and whose stored voter runs. */
 @Timeout(180)
-@Tag("clusters")
+@Tag("applications-4")
 class StoredVotersTest {
     private static final Duration SOON = Duration.ofSeconds(60);
     /** Several rounds of asking. */

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three nodes that are voters and brokers, and the commands that take one of them away. */
 @Timeout(120)
-@Tag("clusters")
+@Tag("applications-4")
 class TakingNodesAwayTest {
     private static final Duration SOON = Duration.ofSeconds(20);
     private static final String NO_MAJORITY = "the quorum would lose its majority: 1 of 3 voters would be left";

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Every acknowledged record is at its offset, once and in order, during each fault and after it. */
-@Tag("kafka")
+@Tag("examples-1")
 @Timeout(400)
 class KafkaFaultsTest {
     private static final int NEW_BROKER = 4;

@@ -53,7 +53,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What clients may ask of the example, and how it refuses the rest. */
-@Tag("kafka")
+@Tag("examples-1")
 @Timeout(60)
 class KafkaProtocolTest {
     private static final Duration RETRY_BACKOFF = Duration.ofMillis(50);

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Balancing by load keeps the brokers even, and does not flap. */
-@Tag("compute")
+@Tag("simulator-5")
 class SkewedLoadTest {
     private static final Map<Phase, Long> MOVES_MAX =
             Map.of(Phase.START, 90L, Phase.STEADY, 30L, Phase.WAVE, 60L, Phase.SHIFTS, 100L);

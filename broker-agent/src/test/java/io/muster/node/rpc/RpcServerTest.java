@@ -103,7 +103,7 @@ class RpcServerTest {
 
     /** A ping that reaches an exiting process stays unread, so its kernel resets the connection, and the death has no proof. */
     @Test
-    @Tag("leases")
+    @Tag("faults-1")
     void aSilentConnectionWithoutCallsIsPingedOnlyAfterTwoClientIntervalsAndThenClosed() throws IOException {
         try (RpcServer server = open(EventLoops.shared());
                 Socket client = new Socket()) {

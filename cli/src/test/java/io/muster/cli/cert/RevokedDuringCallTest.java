@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The caller's certificate is revoked after the service has received the request. */
-@Tag("tls")
+@Tag("faults-2")
 class RevokedDuringCallTest {
     private Identity node;
     private Identity anna;

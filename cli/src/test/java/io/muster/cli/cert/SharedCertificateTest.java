@@ -115,7 +115,7 @@ class SharedCertificateTest {
     }
 
     @Test
-    @Tag("tls")
+    @Tag("faults-2")
     void threeVotersShareItWithTheRightsOfANode() throws Exception {
         Path anna = config(certificates.issue(Principal.Kind.OPERATOR, "anna", VALID), URI);
         try (TestCluster cluster =
@@ -144,7 +144,7 @@ class SharedCertificateTest {
     }
 
     @Test
-    @Tag("tls")
+    @Tag("faults-2")
     void clientsNeedTheKeyAndCheckTheHost() throws Exception {
         Principal holder = new Principal(TestCertificates.DOMAIN, Principal.Kind.NODE, "orders");
         SecurityFiles byAddress =

@@ -90,7 +90,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three nodes that accept only TLS: who gets in, and with what rights. */
-@Tag("tls")
+@Tag("faults-2")
 class TlsClusterTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final long FORGED_TERM = 1_000_000;

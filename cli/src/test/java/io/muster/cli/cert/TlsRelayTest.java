@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Relayed sessions over gRPC and mutual TLS. */
-@Tag("tls")
+@Tag("faults-2")
 class TlsRelayTest {
     private static final int BROKER = 9;
     private static final Workload IDLE = new Workload() {

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("tools")
+@Tag("operations-2")
 class ClusterViewTest {
     @Test
     void aVoterThatWasJustKilledHasNotAnswered() {

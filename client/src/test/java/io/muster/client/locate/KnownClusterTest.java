@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class KnownClusterTest {
     @Test
-    @Tag("quorum")
+    @Tag("quorum-7")
     void theFormerAddressOfABootstrapNodeCannotLeadToAnotherCluster(@TempDir Path dir) throws Exception {
         Process child = new ProcessBuilder(
                         ProcessHandle.current().info().command().orElseThrow(),

@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Every kind of decision in clusters as large as the documented limits allow: {@link Decider} encodes each piece, which refuses what
  * no log entry holds, and applies it, which checks the invariants.
  */
-@Tag("compute")
+@Tag("simulator-5")
 class LargestDecisionsTest {
     /** Larger than in a real cluster: what fits then fits always, and there are fewer pieces to wait for. */
     private static final int LARGE_PIECES = 2_000_000;

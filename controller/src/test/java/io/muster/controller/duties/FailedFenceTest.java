@@ -178,7 +178,7 @@ class FailedFenceTest {
     }
 
     @Test
-    @Tag("compute")
+    @Tag("simulator-5")
     void aRecoveredBrokerGetsALeaseHoweverItsFencesEnded() {
         int pieces = 0;
         int[] failures = {0};

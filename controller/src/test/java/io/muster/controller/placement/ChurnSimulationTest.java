@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Seeded churn: joins, deaths, returns, long absences; after each the cluster settles and every promise of placement is checked. */
-@Tag("compute")
+@Tag("simulator-5")
 class ChurnSimulationTest {
     private static final int EVENTS = 12;
 

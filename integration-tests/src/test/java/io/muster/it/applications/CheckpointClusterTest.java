@@ -82,7 +82,7 @@ class CheckpointClusterTest {
     }
 
     @Test
-    @Tag("tls")
+    @Tag("faults-2")
     void brokerOnlyNodesHandOverWithTlsAndOnlyOperatorsChangeValues() throws Exception {
         Certificates certificates = Certificates.issue(dir.resolve("tls"), 3, NodeHosts.LOOPBACK);
         String anna = certificates.config(Certificates.ANNA);
@@ -142,7 +142,7 @@ class CheckpointClusterTest {
     }
 
     @Test
-    @Tag("clusters")
+    @Tag("applications-4")
     void aMemberReadsTheCheckpointOfOnePartition() {
         try (Muster muster = Muster.dev(owners)) {
             MusterAdmin admin = muster.admin();
@@ -178,7 +178,7 @@ class CheckpointClusterTest {
     }
 
     @Test
-    @Tag("clusters")
+    @Tag("applications-4")
     void theSuccessorOfAKilledControllerReadsTheAcknowledgedSave() {
         try (TestCluster cluster = TestCluster.start(3, id -> owners)) {
             cluster.create("orders", 3, 2);
@@ -198,7 +198,7 @@ class CheckpointClusterTest {
     }
 
     @Test
-    @Tag("clusters")
+    @Tag("applications-4")
     void aDevClusterStoresMoreLargeValuesThanOnePageLists() {
         int partitions = 300;
         try (Muster muster = Muster.dev(owners)) {

@@ -106,7 +106,7 @@ public class ElectionPagesTest {
         }
     }
 
-    /** The suite "camel" runs that file against ZooKeeper. */
+    /** The shard "examples-9" runs that file against ZooKeeper. */
     @Test
     void theCodeOfTheCutOverIsThatOfItsTest() throws IOException {
         String test = Files.readString(Path.of("../examples/camel/src/test/java/service/CutOverIT.java"));

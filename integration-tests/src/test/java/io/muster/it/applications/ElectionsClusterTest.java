@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Elections as an operator sees them, on real nodes. */
-@Tag("clusters")
+@Tag("applications-4")
 class ElectionsClusterTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(45);
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The last checkpoints of nodes that stop together or in turn. Nodes 1 to 3 are the voters. */
-@Tag("clusters")
+@Tag("applications-4")
 class FullStopClusterTest {
     private static final int PARTITIONS = 4;
     private static final Duration TIMEOUT = Duration.ofSeconds(45);

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands of each guide as they are printed, on other ports. No command reaches the hosts of a guide's production settings. */
-@Tag("guides")
+@Tag("applications-6")
 class GuideCommandsIT {
     /** The guides use 700N for a listener, 701N for Raft and 800N for the application, where N is a digit or {@code $n}. */
     private static final Pattern PORT = Pattern.compile("\\b(700|701|800)([1-3]|\\$n)");

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * The program of each guide runs on three processes, through its first start, a rolling restart and a pause of its resource. It uses the
  * guide's stand-ins for the reader's own classes.
  */
-@Tag("guides")
+@Tag("applications-6")
 class HealthyGuidesIT {
     private static final Path GUIDES = Path.of("../docs/guides");
 

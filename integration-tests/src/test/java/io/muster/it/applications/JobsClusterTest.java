@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Periodic jobs as an operator sees them, on real nodes. */
-@Tag("clusters")
+@Tag("applications-4")
 class JobsClusterTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(45);
     private static final String ERROR = "java.io.IOException: smtp://REDACTED@mail  [2J is down";

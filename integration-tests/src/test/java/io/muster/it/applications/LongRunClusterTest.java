@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A periodic run that outlasts the timeouts: a stop waits for it, and the loss of the lease interrupts it. */
-@Tag("clusters")
+@Tag("applications-4")
 class LongRunClusterTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

@@ -24,7 +24,7 @@ import org.junit.platform.commons.function.Try;
 import org.junit.platform.commons.support.ReflectionSupport;
 
 /** Runs the program of docs/membership.md, and checks what that page says of the events. */
-@Tag("clusters")
+@Tag("applications-4")
 @Timeout(180)
 class MembershipPageTest {
     private static final Duration SOON = Duration.ofSeconds(60);

@@ -9,7 +9,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("clusters")
+@Tag("applications-4")
 class QuietRehearsalTest {
     @Test
     void intendedFaultsAreNotLogged() {

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code muster quorum transfer} on three real voters. */
-@Tag("clusters")
+@Tag("applications-4")
 class QuorumTransferTest {
     @Test
     void namesTheNewLeaderAndRefusesABadTarget(@TempDir Path dir) {

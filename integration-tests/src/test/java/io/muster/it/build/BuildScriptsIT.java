@@ -22,10 +22,11 @@ class BuildScriptsIT {
     void createRepository() throws Exception {
         run("(cd '" + ROOT + "'" + """
                  && tar -c .ci/{full,common.sh,regenerate,set-version} {CHANGELOG,README}.md {.,*,*/*}/pom.xml docs/{,guides/}*.md examples/*/*.md) | tar -x
-                printf 'one - /first/\\r\\ntwo - /second/' >.ci/suites.txt
+                printf 'one 1 - /first/\\r\\ntwo 2 - /second/' >.ci/suites.txt
                 mkdir -p first {a,b}/src/test/java
-                echo '@Tag("one")' >a/src/test/java/OneIT.java
-                echo '@Tag("two")' >b/src/test/java/TwoTest.java
+                echo '@Tag("one-1")' >a/src/test/java/OneIT.java
+                echo '@Tag("two-1")' >b/src/test/java/TwoTest.java
+                echo '@Tag("two-2")' >b/src/test/java/OtherTest.java
                 echo text >first/file
                 git init -q && git add . && git -c user.name=test -c user.email=test@muster.invalid commit -qm base
                 """);
@@ -34,10 +35,10 @@ class BuildScriptsIT {
     @ParameterizedTest
     @CsvSource({
         "touch b/src/test/java/UnitTest.java, The changed files affect no suite.",
-        "echo more >>first/file, one",
-        "git mv first second, one two",
-        "echo >>b/src/test/java/TwoTest.java, two",
-        "touch a/src/test/java/Harness.java, one"
+        "echo more >>first/file, one-1",
+        "git mv first second, one-1 two-1 two-2",
+        "echo >>b/src/test/java/TwoTest.java, two-1",
+        "touch a/src/test/java/Harness.java, one-1"
     })
     void aChangeSelectsItsSuites(String change, String suites) throws Exception {
         assertThat(run(change + "; .ci/full --list --changed HEAD")).isEqualToNormalizingWhitespace(suites);
@@ -45,11 +46,11 @@ class BuildScriptsIT {
 
     @ParameterizedTest
     @CsvSource({
-        "BrokerKeys, leases behaviour matrix rollouts incidents simulator",
-        "ControllerKeys, matrix clusters simulator scenarios",
-        "QuorumKeys, voters quorum",
-        "SecurityKeys, tls",
-        "StatusPageKeys, page"
+        "BrokerKeys, faults-1 upgrade-3 applications-1 simulator-1",
+        "ControllerKeys, applications-1 simulator-1",
+        "QuorumKeys, quorum-1",
+        "SecurityKeys, faults-2",
+        "StatusPageKeys, operations-3"
     })
     void aChangedDefaultSelectsTheSuitesThatDependOnIt(String keys, String suites) throws Exception {
         String file = "libraries/config/src/main/java/io/muster/config/" + keys + ".java";
@@ -59,6 +60,12 @@ class BuildScriptsIT {
                 .formatted(ROOT.resolve(".ci/suites.txt"), file));
 
         assertThat(selected.lines()).contains(suites.split(" "));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"two, two-1 two-2", "two-2 one, one-1 two-2"})
+    void aNameSelectsASuiteOrAShard(String names, String shards) throws Exception {
+        assertThat(run(".ci/full --list " + names)).isEqualToNormalizingWhitespace(shards);
     }
 
     @ParameterizedTest
@@ -90,14 +97,15 @@ class BuildScriptsIT {
                 """.formatted(tests, mavenExit));
 
         assertThat(printed)
-                .containsPattern("one +" + result + " +" + tests)
-                .containsPattern("two +passed +7")
+                .containsPattern("one-1 +" + result + " +" + tests)
+                .containsPattern("two-2 +passed +7")
                 .endsWith("exit " + exit + "\n");
     }
 
     @ParameterizedTest
     @CsvSource({
         "full three, Choose from: one two",
+        "full two-3, no suite or shard 'two-3'",
         "full --changed, takes one branch or commit",
         "full --changed nowhere, shares no commit",
         "regenerate everything, Usage",

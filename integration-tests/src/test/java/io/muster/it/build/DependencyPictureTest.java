@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The picture of modules and packages in docs/packages.md is what the classes say. */
-@Tag("package")
+@Tag("packaging-1")
 class DependencyPictureTest {
     private static final Path PAGE = Path.of("..", "docs", "packages.md");
     private static final String BEGIN = "<!-- picture:begin -->\n";

@@ -12,21 +12,24 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Every test runs in exactly one of {@code mvn verify}, {@code .ci/run} and the suites of {@code .ci/full}. */
 class TestTiersTest {
-    private static final Set<String> SUITES_WITHOUT_TAGS =
-            Set.of("consumers", "examples", "service", "outages", "debezium", "flink", "artemis", "camel");
+    /** They repeat another shard, or are Maven builds; see {@code .ci/full}. */
+    private static final String SHARDS_WITHOUT_TAGS = "faults-[5-7]|examples-[2-9]";
+
     private static final List<String> FILES = filesBelow(new File("..")).toList();
 
     @Test
     void everyTestIsInOneTierAndEverySuiteHasTests() throws IOException {
         Set<String> suites = suiteRows()
-                .map(row -> row.get(0).replaceFirst("-swap$", ""))
-                .filter(name -> !SUITES_WITHOUT_TAGS.contains(name))
+                .flatMap(row -> IntStream.rangeClosed(1, Integer.parseInt(row.get(1)))
+                        .mapToObj(number -> row.get(0) + "-" + number))
+                .filter(shard -> !shard.matches(SHARDS_WITHOUT_TAGS))
                 .collect(Collectors.toSet());
         List<Path> sources = FILES.stream()
                 .filter(file -> file.matches(
@@ -37,14 +40,14 @@ class TestTiersTest {
         TestTiers tiers = new TestTiers(suites, sources);
 
         assertThat(tiers.problems())
-                .as("Tag these tests with \"gate\" or one suite of .ci/suites.txt; see docs/testing.md")
+                .as("Tag these tests with \"gate\" or one shard of .ci/suites.txt; see docs/testing.md")
                 .isEmpty();
         assertThat(tiers.usedTiers()).contains("default", "smoke", "gate").containsAll(suites);
     }
 
     @Test
     void everyPathOfASuiteExists() throws IOException {
-        assertThat(suiteRows().flatMap(row -> row.stream().skip(2)))
+        assertThat(suiteRows().flatMap(row -> row.stream().skip(3)))
                 .isNotEmpty()
                 .filteredOn(fragment -> FILES.stream().noneMatch(file -> file.contains(fragment)))
                 .as("path fragments in .ci/suites.txt that match no file")

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A program that is compiled against the last release behaves well on this build. The scenes mostly sleep, so they run side by side.
  * They assert calls and their order, not times.
  */
-@Tag("behaviour")
+@Tag("upgrade-3")
 class EarlierBehaviourTest {
     private static final ToLongBiFunction<String, Integer> QUICK = (step, partition) -> 0;
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The client and the command line of the last release work with a cluster of the newest format level. */
-@Tag("upgrade")
+@Tag("upgrade-1")
 class EarlierClientsTest {
     private static final String CREATE_REPLICATED =
             "resources create events --partitions 4 --replicas 2 --state replicated --min-ready 2 --release-timeout 1m"

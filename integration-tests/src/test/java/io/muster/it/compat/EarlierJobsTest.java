@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Periodic jobs skip and repeat no run while three voters are upgraded from the last release, rolled back, and upgraded for good. */
-@Tag("upgrade")
+@Tag("upgrade-1")
 class EarlierJobsTest {
     private static final Path PROGRAM = Baseline.HOME.resolve("programs/TickingBroker.java");
     private static final List<Integer> IDS = List.of(1, 2, 3);

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The code of the last release replays the converted logs of simulated clusters, and has the right routes at every offset. */
-@Tag("upgrade")
+@Tag("upgrade-1")
 class EarlierReplayTest {
     private static final int SEEDS = Integer.getInteger("muster.replay.seeds", 8);
     private static final int MINUTES = 4;

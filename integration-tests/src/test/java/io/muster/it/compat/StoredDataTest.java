@@ -206,7 +206,7 @@ class StoredDataTest {
                         "one.invalid:9090,two.invalid:9090", Path.of("/srv/muster/tls/operator-admin.properties")));
     }
 
-    @Tag("upgrade")
+    @Tag("upgrade-1")
     @ParameterizedTest
     @MethodSource("intermediateLevels")
     void nodesStartAtAnIntermediateLevel(Fixture fixture, @TempDir Path restored, @TempDir Path planned)

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A voter starts again without help, wherever a crash or an I/O error hits its files. The file operations of an {@link EventfulLife} are
  * recorded once, and what a crash after each of them leaves is derived from that.
  */
-@Tag("images")
+@Tag("storage-2")
 @Tag("trust-7")
 class CrashImagesIT {
     private static final int LIMIT_SECONDS = 480;

@@ -58,7 +58,7 @@ class CrashPointsIT {
     }
 
     @Test
-    @Tag("disk")
+    @Tag("storage-1")
     @Tag("trust-7")
     void nothingAcknowledgedIsLostWhereverACrashHits() throws Exception {
         // Named like those of the other runs, because its own sync is an event too.
@@ -83,7 +83,7 @@ class CrashPointsIT {
 
     /** Before and after the new snapshot gets its place. A voter stayed behind for ever after the second. */
     @Test
-    @Tag("disk")
+    @Tag("storage-1")
     void aVoterThatIsKilledWhileItInstallsASnapshotCatchesUp() throws Exception {
         crash(new Point("rename sm.tmp#-#_#", 1, false), dir.resolve("aside"));
         crash(new Point("rename sm", 1, false), dir.resolve("installed"));
@@ -130,7 +130,7 @@ class CrashPointsIT {
 
     /** Proves the judge: disks that forget what was synced are no disks to vote on. */
     @Test
-    @Tag("disk")
+    @Tag("storage-1")
     void aDiskThatForgetsIsNoticed() throws Exception {
         // Until the first segment is closed there is no snapshot either, so every change is in an open segment.
         Point point = new Point("rename log_#-#", 1, true);

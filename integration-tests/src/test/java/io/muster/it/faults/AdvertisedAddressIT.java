@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A broker advertises an address at which it does not listen: a typing mistake, or another node's. It lives, so nobody may take it
  * for dead, whatever is met there; and its operator is told.
  */
-@Tag("leases")
+@Tag("faults-1")
 class AdvertisedAddressIT {
     private static final int PARTITIONS = 24;
     private static final Duration PATIENCE = Duration.ofSeconds(120);

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The certificate authority of a running cluster is replaced. */
-@Tag("tls")
+@Tag("faults-2")
 class AuthorityRotationTest {
     @TempDir
     Path dir;

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Somebody starts a copy of a living broker's directory: a cloned machine, a restored volume, a file lock that was lost. */
-@Tag("leases")
+@Tag("faults-1")
 class CopiedDirectoryIT {
     private static final String OVERLAP = "two owners at once";
 

@@ -74,7 +74,7 @@ class CrashIT {
 
     /** A cluster that waited for this session or its lease would not be done in time: the old process is proved dead before the new one asks. */
     @Test
-    @Tag("leases")
+    @Tag("faults-1")
     void restartedBrokerTakesOverFromItselfAtOnceIfItsResourcesTrustTheProof() {
         Map<String, String> slow = Map.of("broker.session.timeout.ms", "120000");
         try (ProcessCluster cluster = ProcessCluster.start(dir, 3, 1, List.of(), slow)) {
@@ -132,7 +132,7 @@ class CrashIT {
     }
 
     @Test
-    @Tag("leases")
+    @Tag("faults-1")
     void pausedBrokerIsFencedAndJoinsAgainWhenItWakes() {
         try (ProcessCluster cluster = ProcessCluster.start(dir, 3, 1, List.of(), ProcessCluster.PRODUCTION_TIMEOUTS)) {
             cluster.create("orders", PARTITIONS, 2);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The session timeout is lowered by a rolling restart, and a broker stands still while the last voter with the old value goes. */
-@Tag("leases")
+@Tag("faults-1")
 class DifferingSettingsIT {
     private static final Duration NEW_SESSION = Duration.ofMillis(1500);
 

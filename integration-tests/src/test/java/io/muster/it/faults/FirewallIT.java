@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A firewall that answers everything with resets gives every sign of a dead process, except the FIN. */
-@Tag("leases")
+@Tag("faults-1")
 class FirewallIT {
     private static final String PROOF = "PROOF_OF_DEATH";
 

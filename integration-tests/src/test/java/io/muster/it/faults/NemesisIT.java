@@ -67,7 +67,7 @@ import org.junit.jupiter.api.io.TempDir;
  * more of it; {@code -Dmuster.nemesis.upgrade=true} starts on the last release, and upgrades during the first half
  * of the run. A failed run keeps its directory, with the logs of the nodes.
  */
-@Tag("nemesis")
+@Tag("faults-3")
 class NemesisIT {
     /** Three initial voters and a standby. */
     private static final int CONTROLLER_NODES = 4;

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** One of three idle nodes with default timeouts is stopped for longer than its lease, as in a full garbage collection. */
-@Tag("leases")
+@Tag("faults-1")
 class PauseIT {
     private static final int PARTITIONS = 60;
     /** The default session timeout. */

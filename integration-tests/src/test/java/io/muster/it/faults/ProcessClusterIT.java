@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("leases")
+@Tag("faults-1")
 class ProcessClusterIT {
     @Test
     void aRefusalIsReported(@TempDir Path dir) {

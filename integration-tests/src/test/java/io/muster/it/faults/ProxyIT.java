@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Only direct connections prove a death. */
-@Tag("leases")
+@Tag("faults-1")
 class ProxyIT {
     private static final String PROOF = "Process died";
 

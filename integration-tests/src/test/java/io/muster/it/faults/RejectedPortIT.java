@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * One port of a living leader answers with resets, or with "port unreachable", in its name: a firewall rule, a proxy whose service
  * has no endpoints. Nobody may conclude that its process is gone: no election, nobody fenced, nothing owned twice.
  */
-@Tag("leases")
+@Tag("faults-1")
 class RejectedPortIT {
     private static final int VOTERS = 3;
     private static final int PARTITIONS = 24;

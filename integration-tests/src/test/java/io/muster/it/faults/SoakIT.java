@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The replicated example with TLS, under writes, deploys, creations, deletions and faults (docs/testing.md). {@code .ci/soak cluster}
  * runs it for 45 minutes. The default length is too short to judge the levels. A failed run keeps the logs and data of its nodes.
  */
-@Tag("short-soak")
+@Tag("faults-4")
 class SoakIT {
     private static final Duration LENGTH = Duration.ofSeconds(Long.getLong("muster.soak.seconds", 90));
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes with certificates that {@code muster cert} has issued. */
-@Tag("tls")
+@Tag("faults-2")
 class TlsIT {
     @TempDir
     Path dir;

@@ -17,7 +17,7 @@ class DecoderTest {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("compute")
+    @Tag("simulator-5")
     void whatIsDamagedIsReadOrRefused(Decoder decoder) throws IOException {
         List<byte[]> examples = decoder.examples();
         Random random = new Random(decoder.ordinal());

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The application's meter registry stands for any lock that one of its threads holds while the scheduler stops it. */
-@Tag("leases")
+@Tag("faults-1")
 class BlockedAgentTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 

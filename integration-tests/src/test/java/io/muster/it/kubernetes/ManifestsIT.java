@@ -17,56 +17,56 @@ class ManifestsIT {
     private @Nullable Lab lab;
 
     @Test
-    @Tag("kubernetes")
+    @Tag("kubernetes-1")
     @Order(1)
     void scalingToFiveAndBackFailsNoRequest() throws Exception {
         play(Release.V1_34, Scene.SCALE);
     }
 
     @Test
-    @Tag("kubernetes")
+    @Tag("kubernetes-1")
     @Order(2)
     void rolloutFailsNoRequest() throws Exception {
         play(Release.V1_34, Scene.ROLLOUT);
     }
 
     @Test
-    @Tag("kubernetes")
+    @Tag("kubernetes-1")
     @Order(3)
     void brokenImageStopsAtOnePod() throws Exception {
         play(Release.V1_34, Scene.BROKEN_IMAGE);
     }
 
     @Test
-    @Tag("kube-ops")
+    @Tag("kubernetes-2")
     @Order(4)
     void checkBeforeADeployFailsWhileAPodIsPending() throws Exception {
         play(Release.V1_34, Scene.PENDING_POD);
     }
 
     @Test
-    @Tag("kube-ops")
+    @Tag("kubernetes-2")
     @Order(5)
     void drainEmptiesThePodsBeforeTheyStop() throws Exception {
         play(Release.V1_34, Scene.DRAIN);
     }
 
     @Test
-    @Tag("kube-ops")
+    @Tag("kubernetes-2")
     @Order(6)
     void lostMajorityIsRecovered() throws Exception {
         play(Release.V1_34, Scene.LOST_MAJORITY);
     }
 
     @Test
-    @Tag("kubernetes")
+    @Tag("kubernetes-1")
     @Order(7)
     void olderReleaseStopsABrokenImageToo() throws Exception {
         play(Release.V1_33, Scene.BROKEN_IMAGE);
     }
 
     @Test
-    @Tag("kube-ops")
+    @Tag("kubernetes-2")
     @Order(8)
     void plainNodesScale() throws Exception {
         play(Release.V1_33, Scene.PLAIN_NODES);

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The lab does what it says, seen by packets. */
-@Tag("leases")
+@Tag("faults-1")
 class NetworkLabIT {
     private static final int CLOSED_PORT = 9;
     private static final int REFUSED = 1;

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("disk")
+@Tag("storage-1")
 class PreloadIT {
     @Test
     void compileErrorFailsTheTestInsteadOfSkippingIt(@TempDir Path dir) {

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The wall clock of a JVM that runs is set off, and its monotonic clock stays true: every safety argument rests on that. */
-@Tag("nemesis")
+@Tag("faults-3")
 class WallClockIT {
     private static final String PROGRAM = """
             public class Clocks {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Plays each {@link Incident}. The clusters mostly wait, so they run side by side. {@code -Dincidents=BUSY_JOIN,LATE_RUN} selects some. */
-@Tag("incidents")
+@Tag("applications-3")
 class IncidentTest {
     private static final long ACTION_LIMIT_MS = 10_000;
 

@@ -23,14 +23,14 @@ import org.junit.jupiter.api.io.TempDir;
 /** One test for each cell. {@code -Dmatrix.events=JOIN,DRAIN} selects events. */
 class MatrixTest {
     @TestFactory
-    @Tag("matrix")
+    @Tag("applications-1")
     Stream<DynamicContainer> cells(@TempDir Path dir) {
         return columns(event -> event != Event.RESTART_RUN, dir);
     }
 
     /** It takes minutes, for which the other suite has no room. */
     @TestFactory
-    @Tag("rollouts")
+    @Tag("applications-2")
     Stream<DynamicContainer> cellsOfRestartRun(@TempDir Path dir) {
         return columns(event -> event == Event.RESTART_RUN, dir);
     }
@@ -87,7 +87,7 @@ class MatrixTest {
     }
 
     @Test
-    @Tag("matrix")
+    @Tag("applications-1")
     void findsAnElectionThatHasLeftItsOwner() {
         FakeOwnership owner = FakeOwnership.of("election", 0, 1);
         assertThat(Trial.takenElections(new Election(), Map.of(0, owner))).isEmpty();
@@ -98,7 +98,7 @@ class MatrixTest {
     }
 
     @Test
-    @Tag("matrix")
+    @Tag("applications-1")
     void theLedgerFindsAnOwnerThatActsAfterItsSuccessorHasBegun() throws Exception {
         Application application =
                 Application.stateless("planted", ResourceSpec.of(1, 1), (node, ledger) -> ownership -> () -> {});
@@ -112,7 +112,7 @@ class MatrixTest {
     }
 
     @Test
-    @Tag("matrix")
+    @Tag("applications-1")
     void theLedgerFindsASecondOwnershipInTheSameEpoch() throws Exception {
         Ledger ledger = new Ledger();
         Ownership first = FakeOwnership.of("planted", 0, 1);

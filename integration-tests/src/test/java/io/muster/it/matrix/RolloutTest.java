@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Deploys each {@link Version} in each way. The clusters mostly wait, so they run side by side. {@code -Drollouts.versions=GIVES_UP,SLOW_LEAD}
  * selects versions.
  */
-@Tag("rollouts")
+@Tag("applications-2")
 class RolloutTest {
     /** After an outage, a broker is avoided for a minute. */
     private static final Duration HEALTHY_TIMEOUT = Cluster.TIMEOUT.multipliedBy(2);

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
  * What an operator does with the brokers of a cluster in its life, typed as they would. Every owner sends messages
  * to a witness all the time, so a partition that has two owners is seen.
  */
-@Tag("commands")
+@Tag("operations-1")
 class BrokerOperationsTest {
     /** Each a multiple of 3 and of 4, so with so many brokers all have the same share and nothing moves for evenness. */
     private static final int ORDERS = 24;

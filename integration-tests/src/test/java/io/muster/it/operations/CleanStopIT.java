@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** SIGTERM for a broker with a buffered data directory, while its controller is down too. */
-@Tag("commands")
+@Tag("operations-1")
 class CleanStopIT {
     /** Arguments: the directory, its listener, the controller's, and whether Muster runs the flush. */
     public static final class Store implements Workload {

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A program that is no member of the cluster knows who leads what. */
-@Tag("commands")
+@Tag("operations-1")
 class ClientRoutesTest {
     @TempDir
     Path dir;

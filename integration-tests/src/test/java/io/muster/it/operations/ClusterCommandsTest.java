@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The command line against a live cluster: answers, exit codes, and bad input that must change nothing. */
-@Tag("clusters")
+@Tag("applications-4")
 class ClusterCommandsTest {
     @TempDir
     static Path dir;

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Commands whose own process is the subject: its classes, its arguments and its stderr. See also {@link ClusterCommandsTest}. */
-@Tag("commands")
+@Tag("operations-1")
 class CommandLineIT {
     @TempDir
     static Path dir;

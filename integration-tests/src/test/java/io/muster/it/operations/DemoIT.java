@@ -41,7 +41,7 @@ class DemoIT {
     }
 
     @Test
-    @Tag("tools")
+    @Tag("operations-2")
     void aKilledControllersWorkIsServedAgainAndNothingOverlaps() {
         Distribution.Result result = demo("--kill", "controller");
         assertThat(number(result.out(), "overlaps")).isZero();
@@ -56,7 +56,7 @@ class DemoIT {
     }
 
     @Test
-    @Tag("tools")
+    @Tag("operations-2")
     void aPausedNodeRefusesToActWhenItWakes() {
         Distribution.Result result = demo("--fault", "pause");
         assertThat(number(result.out(), "overlaps")).isZero();
@@ -64,7 +64,7 @@ class DemoIT {
     }
 
     @Test
-    @Tag("tools")
+    @Tag("operations-2")
     void aRollingRestartOfAllNodesHandsAllWorkOver() {
         Distribution.Result result = demo(Stream.concat(
                         Stream.of("--fault=restart"),
@@ -88,7 +88,7 @@ class DemoIT {
     }
 
     @Test
-    @Tag("tools")
+    @Tag("operations-2")
     void aNodeThatIsCutOffStopsByItself() {
         Distribution.Result result = Distribution.run(
                 Duration.ofSeconds(150), Map.of(), "demo", "--fault", "partition", "--partitions", "60", "-o", "json");
@@ -105,7 +105,7 @@ class DemoIT {
 
     /** The demo can still reach the old controller, and must not take its view for the cluster's. */
     @Test
-    @Tag("tools")
+    @Tag("operations-2")
     void aPartitionedControllerIsReplaced() {
         NetworkLab.impossible().ifPresent(why -> Skip.unless(false, why));
         Distribution.Result result = demo("--fault", "partition", "--kill", "controller");
@@ -116,7 +116,7 @@ class DemoIT {
     }
 
     @Test
-    @Tag("tools")
+    @Tag("operations-2")
     void nodesAtIpv6AddressesTakeOverFromOneAnother() {
         Skip.unless(Loopback.hasIpv6(), "there is no IPv6 loopback address");
         Distribution.Result result = demo("--ipv6", "--kill", "broker");
@@ -137,7 +137,7 @@ class DemoIT {
     }
 
     @Test
-    @Tag("tools")
+    @Tag("operations-2")
     void aUsedDirectoryIsToldInOneSentence() {
         ProcessCluster.write(dir.resolve("something"), "mine");
         Distribution.Result result = Distribution.run("demo", "--dir", dir.toString());

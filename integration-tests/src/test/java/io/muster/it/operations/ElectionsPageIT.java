@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The status page's view of elections. */
-@Tag("page")
+@Tag("operations-3")
 class ElectionsPageIT {
     @AutoClose
     private final Browser browser = new Browser();

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The first cluster and every example of the operations page, word for word. Only the ports are others. */
-@Tag("tools")
+@Tag("operations-2")
 class HowToIT {
     private static final Path DOCS = Distribution.home().resolve("docs");
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The status page's view of periodic jobs. */
-@Tag("page")
+@Tag("operations-3")
 class JobsPageIT {
     private static final String ERROR = "<img src=x onerror=alert(1)> <b>mail</b> is down";
 

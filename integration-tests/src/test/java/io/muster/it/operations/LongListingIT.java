@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A listing too long for any buffer: whole, cut short by its reader, and cut short by the death of the voter. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("commands")
+@Tag("operations-1")
 class LongListingIT {
     private static final int PARTITIONS = 200_000;
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Work whose replicas are all gone, and decisions that are larger than a batch may be. */
-@Tag("commands")
+@Tag("operations-1")
 class LostWorkTest {
     private static final String PIECE_BYTES = "muster.decision.piece.bytes";
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a monitoring system sees, and what a broker-only node loads. */
-@Tag("commands")
+@Tag("operations-1")
 class ObserveIT {
     @TempDir
     Path dir;

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The status page and the command line show the same failing, stuck and suspended partitions. */
-@Tag("page")
+@Tag("operations-3")
 class ObservedPageIT {
     private static final int NODES = 4;
     private static final String ERROR = "<b>orders-db</b> refused the connection";

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** The status page answers an operator's questions. The tests share a cluster; node 4 serves the page and is no voter. */
-@Tag("page")
+@Tag("operations-3")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class OperatorPageIT {
     private static final int NODES = 4;

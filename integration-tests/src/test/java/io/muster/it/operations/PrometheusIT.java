@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What observers get of one failover: every shipped query in a real Prometheus, the JSON log, and a flight recording. */
-@Tag("page")
+@Tag("operations-3")
 class PrometheusIT {
     @TempDir
     Path dir;

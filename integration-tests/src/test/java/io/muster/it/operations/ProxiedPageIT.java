@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The status page of a node that requires TLS, under a path of nginx. */
-@Tag("page")
+@Tag("operations-3")
 class ProxiedPageIT {
     private static final String TOKEN = "a-token-of-some-length";
 

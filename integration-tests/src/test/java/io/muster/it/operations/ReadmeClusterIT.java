@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the README's program with the README's commands, on other ports, and reads its log as a new user does. */
 @Timeout(400)
-@Tag("tools")
+@Tag("operations-2")
 class ReadmeClusterIT {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final long GAP_S = Long.getLong("muster.readme.gap.seconds", 30);

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The status page of real processes, in a real browser. */
-@Tag("page")
+@Tag("operations-3")
 class StatusPageIT {
     private static final String TOKEN = "a-token-of-some-length";
 

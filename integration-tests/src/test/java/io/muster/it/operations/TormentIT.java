@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code muster torment}, as a user runs it, against programs that embed Muster. */
-@Tag("tools")
+@Tag("operations-2")
 class TormentIT {
     private static final long SEED = Long.getLong("muster.torment.seed", 7);
 

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the status page says of jobs, drains, pauses and outages is true, and leads to the next step. */
-@Tag("page")
+@Tag("operations-3")
 class TruePageIT {
     private static final String TOKEN = "a-token-of-some-length";
     private static final String ERROR = "no-route-to-the-mail-server-".repeat(9);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Samples the status page four times a second through a drain, a kill and a lost quorum, and compares it with the nodes' own logs. */
-@Tag("page")
+@Tag("operations-3")
 class VerdictIT {
     /** The page waits half a second for the controller and for the nodes, and pauses for one. */
     private static final Duration REFRESH = Duration.ofSeconds(2);

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The archive of classes that the first start of an installation makes for the next ones. */
-@Tag("package")
+@Tag("packaging-1")
 class FirstStartIT {
     private static final Duration MAKING_MAX = Duration.ofMinutes(3);
     private static final String NOBODY = "65534";

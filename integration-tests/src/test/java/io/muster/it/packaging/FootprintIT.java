@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The bounds of {@code docs/sizing.md} on what a voter takes from its host outside the heap. Node 2 runs on the stock libraries. */
-@Tag("footprint")
+@Tag("packaging-3")
 class FootprintIT {
     private static final String DENY_UNSAFE = "--sun-misc-unsafe-memory-access=deny";
 

@@ -40,13 +40,13 @@ class JvmFlagsIT {
 
     @ParameterizedTest
     @CsvSource({"DISTRIBUTION,", "EMBEDDED, --enable-native-access=ALL-UNNAMED"})
-    @Tag("footprint")
+    @Tag("packaging-3")
     void soDoTheDistributionAndTheNativeTransport(Artifact artifact, @Nullable String flag) throws Exception {
         assertThat(flag == null ? rejoin(artifact) : rejoin(artifact, flag)).doesNotContain("WARNING: ");
     }
 
     @Test
-    @Tag("footprint")
+    @Tag("packaging-3")
     void theFlagsOfTheManualSilenceStockRatis() throws Exception {
         assertThat(rejoin(
                         Artifact.VOTER, "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"))
@@ -76,7 +76,7 @@ class JvmFlagsIT {
 
     /** This also shows that the suite and its swapped run cover both transports. */
     @Test
-    @Tag("leases")
+    @Tag("faults-1")
     void onlyAJvmWithNativeAccessLoadsEpoll() throws IOException {
         Skip.unless(Files.exists(Path.of("/proc/self/maps")), "epoll needs Linux");
         try (ProcessCluster cluster = ProcessCluster.prepare(dir, 2, 0, List.of(), Map.of())) {

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What can be run of the manifest without Kubernetes: its config file, command, probes and hook, with names that resolve late. */
-@Tag("package")
+@Tag("packaging-1")
 class KubernetesIT {
     /** In place of cert-manager, which {@code ManifestsIT} imitates. */
     private static final String CERTIFICATES = """

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
 /** The generated parts of the distribution: completion, man pages, the site, checksums and the SBOM. */
-@Tag("package")
+@Tag("packaging-1")
 class ManualIT {
     @TempDir
     Path dir;

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The Debian package, under systemd in a container of this machine's own system. */
-@Tag("package")
+@Tag("packaging-1")
 class PackageIT {
     @TempDir
     Path dir;

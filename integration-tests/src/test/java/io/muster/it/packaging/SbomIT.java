@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The SBOM lists exactly what is shipped, also inside other jars, so that a scanner finds the advisories that apply. */
-@Tag("package")
+@Tag("packaging-1")
 class SbomIT {
     /** The first two parts of the original package of a relocated class. */
     private static final Pattern RELOCATED =

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The classes that nodes and commands load, with and without TLS, are in the list from which the launcher makes its archive. Writes the list
  * anew with {@code -Drewrite=true}.
  */
-@Tag("package")
+@Tag("packaging-1")
 class SharedClassesIT {
     private static final Path LIST = Path.of("../packaging/distribution/src/dist/lib/classes.txt");
     /** The number that the JVM gives each class, which differs between runs. */

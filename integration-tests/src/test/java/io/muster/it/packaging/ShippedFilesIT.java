@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The distribution holds what its pages, messages and comments point to, and names the license of each library. */
-@Tag("package")
+@Tag("packaging-1")
 class ShippedFilesIT {
     private static final Path SOURCES = Path.of("..");
     private static final List<Class<?>> API = PublicApi.types();

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Deploys a copy of the sources with the command of docs/releasing.md, a throwaway key and a repository in a directory. */
-@Tag("signing")
+@Tag("packaging-2")
 class SignedReleaseIT {
     @Test
     void everyPublishedFileIsSigned(@TempDir Path dir) throws Exception {

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The life of the README's program, with nothing but its four settings. The recovery commands are those of the pages, word for word. */
-@Tag("recovery")
+@Tag("quorum-3")
 class FourSettingsIT {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final List<Integer> THREE = List.of(1, 2, 3);

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One voter becomes three and five, and the first three go. No other node restarts for that, and every config names only voter 1. */
-@Tag("growth")
+@Tag("quorum-2")
 class GrowingQuorumIT {
     private static final Duration LIMIT = Duration.ofSeconds(120);
     private static final int VOTERS = 6;

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("quorum")
+@Tag("quorum-7")
 class IdleClusterTest {
     /** Longer than the interval at which voters exchange their positions. */
     private static final Duration QUIET = Duration.ofSeconds(6);

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Fills a cluster whose smallest voter has no broker, and therefore no registration that shows its heap. */
-@Tag("quorum")
+@Tag("quorum-7")
 class MetadataQuotaIT {
     private static final int TENANTS_MAX = 2_000;
     private static final int AT_ONCE = 4;

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The nodes resolve each other through a hosts file. When a pipe without a writer replaces it, every lookup hangs. */
-@Tag("quorum")
+@Tag("quorum-7")
 class NameServerIT {
     @Test
     void theControllerFailsOverWhileEveryLookupHangs(@TempDir Path dir) throws Exception {

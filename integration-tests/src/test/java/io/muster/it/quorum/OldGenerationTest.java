@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A voter that already leads meets a newer generation. */
-@Tag("quorum")
+@Tag("quorum-7")
 @Tag("trust-12")
 class OldGenerationTest {
     private static final String SERVERS = "controller.quorum.bootstrap.servers";

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A voter that returns with less than it had is refused with a sentence, and no acknowledged change is gone. */
-@Tag("recovery")
+@Tag("quorum-3")
 class PutBackIT {
     @TempDir
     Path dir;

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The majority of the disks is lost. The commands are those of the pages that tell operators what to do, word for word. */
-@Tag("recovery")
+@Tag("quorum-3")
 class RecoveryIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final Pattern COMMAND = Pattern.compile("^\\s*(?:until )?muster ([^;\n]*)", Pattern.MULTILINE);

@@ -46,7 +46,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A restore from a backup that ends in a growth, at 3 of 6 partitions. Node 1 is the voter, and nodes 2 to 4 are brokers. */
-@Tag("recovery")
+@Tag("quorum-3")
 class RestoredGrowthTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

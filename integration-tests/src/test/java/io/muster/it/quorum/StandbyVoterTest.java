@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Voters are replaced and added without an operator. */
-@Tag("voters")
+@Tag("quorum-1")
 class StandbyVoterTest {
     @TempDir
     Path dir;

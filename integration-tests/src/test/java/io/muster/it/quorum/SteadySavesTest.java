@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The volume of 25 minutes at the rate limit. A long hand-over lifts that limit, so it takes a minute. */
-@Tag("quorum")
+@Tag("quorum-7")
 class SteadySavesTest {
     private static final long MIB = 1 << 20;
     private static final int PARTITIONS = 32;

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An operator lets nodes vote, replaces a lost disk, and takes a voter out, while the cluster runs. */
-@Tag("voters")
+@Tag("quorum-1")
 class VotersIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node refuses data that is damaged or from a newer version, with one sentence; with the data mended it starts. */
-@Tag("disk")
+@Tag("storage-1")
 class DamagedDataTest {
     private static final int SNAPSHOT_EVERY = 100;
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A voter whose disk is full stops and says so; nothing that was acknowledged is lost, and it comes back with the space. */
-@Tag("disk")
+@Tag("storage-1")
 class FullDiskIT {
     /** Two pieces that the log reserves ahead, and something to fill. */
     private static final int DISK_MB = 16;

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node starts on its own directory only, and never on one that could make it vote twice. */
-@Tag("disk")
+@Tag("storage-1")
 class NodeStorageTest {
     @TempDir
     Path dir;

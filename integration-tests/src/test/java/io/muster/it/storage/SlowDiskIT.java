@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A leader whose disk is slow or hangs, while those of the others are well, hands leadership on by itself. */
-@Tag("disk")
+@Tag("storage-1")
 class SlowDiskIT {
     @TempDir
     Path dir;

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Work continues while no voter can complete an fsync, with default timeouts. */
-@Tag("disk")
+@Tag("storage-1")
 class StalledDisksIT {
     private static final int PARTITIONS = 24;
     private static final int RENEWALS_IN_20_SECONDS = 40;

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Storage checks that need a process: its user, locale, file lock, exit code and output. See also {@link NodeStorageTest}. */
-@Tag("disk")
+@Tag("storage-1")
 class StorageIT {
     private static final String FOREIGN_ID = "00000000-1111-2222-3333-444444444444";
 

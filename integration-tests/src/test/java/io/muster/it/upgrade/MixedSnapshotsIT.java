@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Voters of the last release and of this build install each other's snapshots. A voter on an empty disk begins with its leader's snapshot. */
-@Tag("upgrade")
+@Tag("upgrade-1")
 class MixedSnapshotsIT {
     private static final String WROTE = "Wrote the snapshot of offset";
     private static final String LOADED = "Loaded the snapshot of offset";

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** This version meets nodes that it cannot run beside. Each test then follows the step that the message gives. */
-@Tag("upgrade")
+@Tag("upgrade-1")
 class OlderReleasesIT {
     private static final Path NEW = Distribution.home();
     private static final String FULL_STOP = "stop all nodes, copy their directories, and start the new version";

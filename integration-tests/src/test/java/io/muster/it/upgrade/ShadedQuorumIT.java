@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Running Ratis on Muster's libraries, in the distribution or in {@code muster-embedded}, changes neither the protocol between voters nor their files. */
-@Tag("upgrade")
+@Tag("upgrade-1")
 class ShadedQuorumIT {
     private static final int SHADED = 1;
     private static final int UNSHADED = 2;

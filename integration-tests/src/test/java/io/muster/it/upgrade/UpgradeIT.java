@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A live cluster of the last release is upgraded node by node, rolled back, and upgraded for good. */
-@Tag("upgrade")
+@Tag("upgrade-1")
 class UpgradeIT {
     private static final Path NEW = Distribution.home();
 

@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Three voters with TLS run the replicated example of the last release. They are upgraded node by node, rolled back and upgraded again, while a
  * producer writes and the leaders save checkpoints.
  */
-@Tag("rolling")
+@Tag("upgrade-2")
 class UpgradeUnderWritesIT {
     private static final String TOPIC = "orders";
     private static final int PARTITIONS = 6;

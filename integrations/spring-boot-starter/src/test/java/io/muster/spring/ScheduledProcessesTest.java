@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Scheduled methods on three Spring processes, through faults and deploys. */
-@Tag("spring")
+@Tag("applications-5")
 @Timeout(360)
 class ScheduledProcessesTest {
     /** Longer than a failover and a run together, so that no two ticks become one run. */

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A million partitions survive a snapshot. */
-@Tag("compute")
+@Tag("simulator-5")
 class LargeSnapshotTest {
     private static final int PARTITIONS = 1_000_000;
 

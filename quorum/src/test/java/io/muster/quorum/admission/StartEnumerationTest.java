@@ -36,14 +36,14 @@ class StartEnumerationTest {
 
     @ParameterizedTest
     @EnumSource(names = "ONE_TO_THREE", mode = EnumSource.Mode.EXCLUDE)
-    @Tag("founding")
+    @Tag("quorum-4")
     void largerClusters(Shape shape) {
         assertThat(violations(shape, new Rules() {}).findAny()).isEmpty();
     }
 
     @ParameterizedTest
     @EnumSource(names = {"ONE_TO_THREE", "THREE_MOVED"})
-    @Tag("founding")
+    @Tag("quorum-4")
     void catchesALogThatCountsTowardsFoundingBecauseItsVoterIsNotAdmittedYet(Shape shape) {
         assertCaught(shape, "a second log is founded", new Rules() {
             @Override
@@ -59,7 +59,7 @@ class StartEnumerationTest {
     }
 
     @Test
-    @Tag("founding")
+    @Tag("quorum-4")
     void catchesSilenceThatCountsAsConsent() {
         assertCaught(Shape.GROWN_TO_THREE, "a second log is founded", new Rules() {
             @Override
@@ -70,7 +70,7 @@ class StartEnumerationTest {
     }
 
     @Test
-    @Tag("founding")
+    @Tag("quorum-4")
     void catchesAForeignDiskThatStopsRunningVoters() {
         assertCaught(Shape.THREE, "a healthy voter stops", new Rules() {
             @Override
@@ -88,7 +88,7 @@ class StartEnumerationTest {
     }
 
     @Test
-    @Tag("founding")
+    @Tag("quorum-4")
     void catchesOneMistypedNameThatStopsTheOthers() {
         assertCaught(Shape.THREE, "a voter is refused because of a minority", new Rules() {
             @Override
@@ -101,7 +101,7 @@ class StartEnumerationTest {
     }
 
     @Test
-    @Tag("founding")
+    @Tag("quorum-4")
     void catchesWitnessesWithoutRecords() {
         assertCaught(Shape.THREE, "a voter votes with lost data", new Rules() {
             @Override

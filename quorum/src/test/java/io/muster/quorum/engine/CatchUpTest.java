@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The progress that a voter reports while it catches up. */
-@Tag("quorum")
+@Tag("quorum-7")
 class CatchUpTest {
     /** Longer than the interval of an idle leader's progress checks. */
     private static final Duration STALL = Duration.ofMillis(2500);

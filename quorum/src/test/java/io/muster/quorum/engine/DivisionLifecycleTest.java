@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("quorum")
+@Tag("quorum-7")
 class DivisionLifecycleTest {
     @TempDir
     Path dir;

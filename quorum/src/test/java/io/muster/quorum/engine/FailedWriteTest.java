@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nothing that depends on a failed write is sent, and the voter goes on or restarts afterwards. */
-@Tag("quorum")
+@Tag("quorum-7")
 @Tag("trust-7")
 class FailedWriteTest {
     private final Path dir;

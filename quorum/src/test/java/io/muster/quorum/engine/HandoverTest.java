@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Leadership transfers that are in progress when the 2 s timeout of an earlier transfer expires. */
-@Tag("quorum")
+@Tag("quorum-7")
 class HandoverTest {
     private static final long NEXT_TRANSFER_MS = 1800;
     private static final long AFTER_TIMEOUT_MS = 2200;

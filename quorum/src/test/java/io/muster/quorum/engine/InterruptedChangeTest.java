@@ -44,7 +44,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Wherever a fault interrupts a voter change, a running majority elects a leader and no acknowledged write is lost. {@code
  * -Dmuster.membership.cases=REGEX} selects cases by name.
  */
-@Tag("membership")
+@Tag("quorum-5")
 class InterruptedChangeTest {
     /** The cases mostly wait for timers, so they overlap. With 70 voters on two cores, votes take longer than the election timeout. */
     private static final int CONCURRENT_VOTERS = Integer.getInteger("muster.membership.voters", 24);

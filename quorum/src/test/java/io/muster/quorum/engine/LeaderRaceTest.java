@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A leader's appenders fail, restart or linger while it transfers leadership, changes the voters or steps down. */
-@Tag("quorum")
+@Tag("quorum-7")
 class LeaderRaceTest {
     private final RaftFirewall firewall = new RaftFirewall();
     private final QuorumHarness quorum;

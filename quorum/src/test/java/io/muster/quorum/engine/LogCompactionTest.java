@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Few, large entries: far fewer than the snapshot interval. */
-@Tag("quorum")
+@Tag("quorum-7")
 class LogCompactionTest {
     private static final int MIB = 1 << 20;
     private static final String REPLY = "x".repeat(MIB / 16);

@@ -112,7 +112,7 @@ class LostLeaderTest {
 
     /** The test times out before a random election timeout expires. */
     @Test
-    @Tag("quorum")
+    @Tag("quorum-7")
     void aLongerLogTakesOverFromTheFirstInLine() throws Exception {
         try (var quorum = new QuorumHarness(dir, 1, settings -> settings.withElectionTimeoutMs(25_000, 50_000))) {
             Node leader = startAndElect(quorum);
@@ -140,7 +140,7 @@ class LostLeaderTest {
     }
 
     @ParameterizedTest(name = "the connection to the candidate is silent, too: {0}")
-    @Tag("voters")
+    @Tag("quorum-1")
     @ValueSource(booleans = {false, true})
     void voteIsGrantedWhileOwnPreVoteWaitsForSilentLeader(boolean isCandidateSilent) throws Exception {
         try (var quorum = new QuorumHarness(dir, 3, settings -> settings.withElectionTimeoutMs(4_000, 4_500))) {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("quorum")
+@Tag("quorum-7")
 class PurgedLogTest {
     private static final int SEGMENT_BYTES = 1 << 16;
 

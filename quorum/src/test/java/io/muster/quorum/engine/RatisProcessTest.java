@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Workarounds that depend on JVM-wide state, each in a new JVM. */
-@Tag("quorum")
+@Tag("quorum-7")
 class RatisProcessTest {
     @TempDir
     Path dir;

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Workarounds for the way in which Ratis handles its files. */
-@Tag("quorum")
+@Tag("quorum-7")
 class RatisStorageTest {
     @TempDir
     Path dir;

@@ -25,7 +25,7 @@ class ReconnectTest {
 
     /** With gRPC's own backoff, the eighth attempt comes after 40 s. */
     @Test
-    @Tag("quorum")
+    @Tag("quorum-7")
     void aCandidateDoesNotBackOffFromAVoterThatIsDown() throws Exception {
         try (var quorum = new QuorumHarness(dir, 2, settings -> settings)) {
             Relay down = quorum.relayTo(2);
@@ -37,7 +37,7 @@ class ReconnectTest {
 
     /** Ratis sends 4 MB at once, and no heartbeat while it waits to send more. */
     @Test
-    @Tag("quorum")
+    @Tag("quorum-7")
     void aFollowerCatchesUpOverALinkOnWhichOneAppendTakesSeconds() throws Exception {
         try (var quorum = new QuorumHarness(dir, 3, settings -> settings.withElectionTimeoutMs(500, 1000))) {
             Relay slow = quorum.relayTo(3);
@@ -67,7 +67,7 @@ class ReconnectTest {
 
     /** Heartbeats have a connection of their own and acknowledge no entry, so they succeed throughout. */
     @ParameterizedTest(name = "the follower has received the entry: {0}")
-    @Tag("quorum")
+    @Tag("quorum-7")
     @ValueSource(booleans = {false, true})
     void anEntryIsCommittedAlthoughItsConnectionStalls(boolean isDelivered) throws Exception {
         try (var quorum = new QuorumHarness(dir, 2, QuorumHarness.PATIENT)) {
@@ -85,7 +85,7 @@ class ReconnectTest {
     }
 
     @Test
-    @Tag("quorum")
+    @Tag("quorum-7")
     void aLostAcknowledgementIsRepeatedOnAnIdleLog() throws Exception {
         try (var quorum = new QuorumHarness(dir, 3, QuorumHarness.PATIENT)) {
             List<Relay> relays = List.of(quorum.relayTo(1), quorum.relayTo(2), quorum.relayTo(3));
@@ -106,7 +106,7 @@ class ReconnectTest {
 
     /** The next heartbeat is due only after the test has timed out. */
     @Test
-    @Tag("quorum")
+    @Tag("quorum-7")
     void anIdleLeaderReconnectsWithoutWaitingForAHeartbeat() throws Exception {
         try (var quorum = new QuorumHarness(dir, 1, settings -> settings.withElectionTimeoutMs(100_000, 200_000))) {
             Node leader = quorum.startAndElect();
@@ -134,7 +134,7 @@ class ReconnectTest {
 
     /** The leader loses its only follower and appends an entry, so that no other voter can win the next election. */
     @Test
-    @Tag("quorum")
+    @Tag("quorum-7")
     void aLeaderThatLostItsMajorityIsElectedAgainBeforeASecondElectionTimeout() throws Exception {
         try (var quorum = new QuorumHarness(dir, 2, settings -> settings.withElectionTimeoutMs(2_000, 3_000))) {
             Node leader = quorum.startAndElect();
@@ -156,7 +156,7 @@ class ReconnectTest {
      * processors: a leader whose own checks are late does not blame its connections.
      */
     @Test
-    @Tag("voters")
+    @Tag("quorum-1")
     void aLeaderThatStepsDownReplacesItsSilentConnections() throws Exception {
         try (var quorum = new QuorumHarness(dir, 2, settings -> settings.withElectionTimeoutMs(4_000, 4_100))) {
             List<Relay> relays = List.of(quorum.relayTo(1), quorum.relayTo(2));
@@ -176,7 +176,7 @@ class ReconnectTest {
     }
 
     @Test
-    @Tag("quorum")
+    @Tag("quorum-7")
     void votersElectALeaderAfterANetworkCut() throws Exception {
         try (var quorum = new QuorumHarness(dir, 3, QuorumHarness.PATIENT)) {
             List<Relay> relays = List.of(quorum.relayTo(1), quorum.relayTo(2), quorum.relayTo(3));
@@ -192,7 +192,7 @@ class ReconnectTest {
     }
 
     @Test
-    @Tag("quorum")
+    @Tag("quorum-7")
     void aLeaderReachesAFollowerAfterANetworkCut() throws Exception {
         try (var quorum = new QuorumHarness(dir, 3, QuorumHarness.PATIENT)) {
             List<Relay> relays = List.of(quorum.relayTo(1), quorum.relayTo(2), quorum.relayTo(3));
@@ -213,7 +213,7 @@ class ReconnectTest {
     }
 
     @Test
-    @Tag("quorum")
+    @Tag("quorum-7")
     void votersLeaveConnectionsThatLeadToTheWrongVoter() throws Exception {
         try (var quorum = new QuorumHarness(dir, 2, settings -> settings)) {
             Relay one = quorum.relayTo(1);

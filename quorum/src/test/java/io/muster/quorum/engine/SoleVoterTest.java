@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.platform.commons.support.ReflectionSupport;
 
 /** A quorum of one voter, as after a restore. */
-@Tag("quorum")
+@Tag("quorum-7")
 class SoleVoterTest {
     @Test
     void leadsAgainAfterAPauseWithoutAnElectionTimeout(@TempDir Path dir) throws Exception {

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** What a voter's close does not wait for, as Ratis logs it, and what it does not leave open. */
-@Tag("quorum")
+@Tag("quorum-7")
 class VoterCloseTest {
     @TempDir
     Path dir;

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The conditions that ADR 12 puts on the log. */
-@Tag("quorum")
+@Tag("quorum-7")
 class VoterViewTest {
     private static final List<String> THREE = List.of("1", "2", "3");
     private static final List<String> TWO = List.of("1", "2");

@@ -31,14 +31,14 @@ class RaftOracleTest {
     }
 
     @Test
-    @Tag("raft")
+    @Tag("quorum-6")
     void aLongRunBreaksNoRule() throws Exception {
         verify(SEED, LENGTH);
     }
 
     @ParameterizedTest
     @EnumSource
-    @Tag("raft")
+    @Tag("quorum-6")
     void findsAPlantedBug(PlantedBug bug) throws Exception {
         try (var oracle = new RaftOracle(dir, List.of(bug.rewrite()))) {
             Failure failure = oracle.run(SEED, SEARCH_LIMIT).orElseGet(() -> fail("The oracle did not find " + bug));

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A workload that is right passes its rehearsal, and one with a user's bug does not. */
-@Tag("clusters")
+@Tag("applications-4")
 class RehearsalTest {
     /** A store as applications have it: counters, and no check of tokens. It remembers what must not have happened. */
     private static final class Counters {

@@ -187,7 +187,7 @@ class LeaderWatchTest {
     }
 
     @Test
-    @Tag("leases")
+    @Tag("faults-1")
     void listenerThatIsNotProvablyDirectProvesNothing() throws Exception {
         watch.close();
         listener.close();
@@ -216,7 +216,7 @@ class LeaderWatchTest {
     }
 
     @Test
-    @Tag("leases")
+    @Tag("faults-1")
     @EnabledOnOs(value = OS.LINUX, disabledReason = "needs the loopback address 127.0.0.2")
     void anOutdatedAddressOfAnotherNodeIsReplaced() throws Exception {
         var known = new AtomicReference<>(InetAddress.getByName("127.0.0.2"));

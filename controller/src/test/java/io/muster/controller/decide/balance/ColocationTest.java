@@ -375,7 +375,7 @@ class ColocationTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16})
-    @Tag("compute")
+    @Tag("simulator-5")
     void theyStayTogetherInChurn(long seed) {
         Random random = new Random(seed);
         StateKind state = random.nextBoolean() ? StateKind.STATE_DURABLE : StateKind.STATE_NONE;

@@ -97,7 +97,7 @@ class SeparationTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16})
-    @Tag("compute")
+    @Tag("simulator-5")
     void churnComesToRestAndEndsApart(long seed) {
         Random random = new Random(seed);
         Decider decider = Decider.cluster(0);

@@ -43,7 +43,7 @@ class SingletonsInAJoinTest {
 
     @ParameterizedTest
     @EnumSource(names = "HEAVIER", mode = Mode.EXCLUDE)
-    @Tag("compute")
+    @Tag("simulator-5")
     void besideResourcesOfItsWeightASingletonMovesAtMostOnce(Others others) {
         for (int seed = 0; seed < SEEDS; seed++) {
             Join join = join(others, new Random(seed));

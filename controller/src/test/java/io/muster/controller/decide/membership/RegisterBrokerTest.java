@@ -28,7 +28,7 @@ class RegisterBrokerTest {
     }
 
     @Test
-    @Tag("compute")
+    @Tag("simulator-5")
     void aClusterKnowsSoManyBrokersAndNoMore() {
         for (int id = 4; id <= RegisterBroker.MAX_BROKERS; id++) {
             decider.run(new RegisterBroker(Decider.record(id), false));

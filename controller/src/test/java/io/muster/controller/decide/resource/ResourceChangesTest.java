@@ -79,7 +79,7 @@ class ResourceChangesTest {
     }
 
     @Test
-    @Tag("compute")
+    @Tag("simulator-5")
     void aClusterHasALimitOfPartitions() {
         decider.create("a", 1_000_000, 1);
         decider.create("b", 1_000_000, 1);

@@ -281,7 +281,7 @@ class LoadsTest {
 
     /** {@link Decider#settle} fails if it does not end. */
     @Test
-    @Tag("compute")
+    @Tag("simulator-5")
     void balancingEndsWithAnyRacksCapacitiesAffinitiesAndLimits() {
         for (int seed = 1; seed <= 40; seed++) {
             Random random = new Random(seed);

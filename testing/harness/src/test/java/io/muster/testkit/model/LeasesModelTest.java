@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Leases that a majority of the voters renews, model-checked like {@link OwnershipModelTest}. */
-@Tag("lease-model")
+@Tag("model-2")
 class LeasesModelTest {
     /** Values for the constants of Leases.tla. */
     enum Bounds {

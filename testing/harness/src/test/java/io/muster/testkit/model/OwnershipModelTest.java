@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * The ownership protocol, model-checked: no reachable state breaks an invariant; each rule that is switched off lets TLC find
  * the invariant that rests on it broken; and what the protocol is for does happen.
  */
-@Tag("model")
+@Tag("model-1")
 class OwnershipModelTest {
     /** Longer histories of fewer brokers, and time in which a lease can be half over. */
     private static final Map<String, String> DEEPER =

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The ready set of a replicated partition, model-checked like {@link OwnershipModelTest}. */
-@Tag("model")
+@Tag("model-1")
 class ReplicationModelTest {
     private static final String CONFIG = "Replication.cfg";
     private static final String INVARIANT = "ReadyAndEligibleAreComplete";

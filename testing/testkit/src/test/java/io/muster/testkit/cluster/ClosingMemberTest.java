@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Application threads keep calling a real member while it closes. */
-@Tag("clusters")
+@Tag("applications-4")
 @Timeout(120)
 class ClosingMemberTest {
     private final Set<String> succeeded = ConcurrentHashMap.newKeySet();

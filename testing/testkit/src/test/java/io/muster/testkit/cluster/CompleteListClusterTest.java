@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real member whose store has no positions, and uses {@link DataDirectory#storedExactly}. */
-@Tag("clusters")
+@Tag("applications-4")
 class CompleteListClusterTest {
     private final Set<Partition> rightFolder = ConcurrentHashMap.newKeySet();
     private final Set<Partition> wrongFolder = ConcurrentHashMap.newKeySet();

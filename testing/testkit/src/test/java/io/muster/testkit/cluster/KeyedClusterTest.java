@@ -59,7 +59,7 @@ class KeyedClusterTest {
     }
 
     @MusterTest(nodes = 2)
-    @Tag("clusters")
+    @Tag("applications-4")
     void aHandOverWaitsForAKeyThatIgnoresItsInterruptAndNamesIt(TestCluster cluster) {
         CountDownLatch unblocked = new CountDownLatch(1);
         Set<Integer> nodes = ConcurrentHashMap.newKeySet();

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Real members with a replicated resource: what the application is told, and what an operator sees. */
 @NullUnmarked
-@Tag("clusters")
+@Tag("applications-4")
 class ReplicatedClusterTest {
     private final Map<Integer, ReplicaView> views = new ConcurrentHashMap<>();
     private final Map<Integer, Ownership> owned = new ConcurrentHashMap<>();

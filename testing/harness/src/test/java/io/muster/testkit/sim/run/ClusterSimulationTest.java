@@ -51,19 +51,19 @@ class ClusterSimulationTest {
     }
 
     @Test
-    @Tag("simulator")
+    @Tag("simulator-1")
     void furtherSeedsPass() {
         coverPairsExcept(assertReleasable(FIRST_FURTHER_SEED, FURTHER_SEEDS).pairs());
     }
 
     @Test
-    @Tag("more-seeds")
+    @Tag("simulator-2")
     void theLastSeedsPass() {
         assertReleasable(LAST_FURTHER_SEED + 1, LAST_SEED - LAST_FURTHER_SEED);
     }
 
     @Test
-    @Tag("oracles")
+    @Tag("simulator-3")
     void everyKindOfFaultTakesEffectWhenItIsRequired() {
         coverFaultsExcept(Set.of());
     }
@@ -128,7 +128,7 @@ class ClusterSimulationTest {
 
     @ParameterizedTest
     @ValueSource(longs = {7, 8, 9, 10})
-    @Tag("oracles")
+    @Tag("simulator-3")
     void theSameSeedIsTheSameRunEventForEvent(long seed) {
         List<String> first = new ArrayList<>();
         List<String> second = new ArrayList<>();
@@ -144,7 +144,7 @@ class ClusterSimulationTest {
     /** Or a replay command would replay something else: immutable sets iterate in another order in each process. */
     @ParameterizedTest
     @ValueSource(longs = {266, 12})
-    @Tag("oracles")
+    @Tag("simulator-3")
     void theSameSeedIsTheSameRunInAnotherProcess(long seed) throws Exception {
         long here = HashOfSeed.hash(seed, 8);
 

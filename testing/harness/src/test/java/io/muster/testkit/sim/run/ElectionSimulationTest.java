@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each check of invariant 28 finds a planted bug, and passes without it. */
-@Tag("scenarios")
+@Tag("simulator-4")
 class ElectionSimulationTest {
     private static final Mix CALM = mix(Set.of());
 

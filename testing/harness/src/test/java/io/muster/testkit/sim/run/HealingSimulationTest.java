@@ -59,7 +59,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The cluster heals after every incident, and the healing oracle finds the planted bugs that keep it from healing. */
-@Tag("scenarios")
+@Tag("simulator-4")
 class HealingSimulationTest {
     private static final Set<SimFeature> STORE =
             Set.of(SimFeature.DURABLE, SimFeature.REPLICATED, SimFeature.DATA_IDS, SimFeature.STORED_PARTITIONS);

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whatever happened to a cluster, its past can be replayed, and with the settings that were in force nothing differs. */
-@Tag("scenarios")
+@Tag("simulator-4")
 class HindsightSimulationTest {
     private static final long SECOND = 1_000_000_000;
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A cluster that is large enough for brokers to spread their reconnects. {@code -Dmuster.sim.brokers} sets its size. */
-@Tag("scenarios")
+@Tag("simulator-4")
 class LargeClusterSimulationTest {
     private static final long MS = 1_000_000;
     private static final int BROKERS = Integer.getInteger("muster.sim.brokers", 100);

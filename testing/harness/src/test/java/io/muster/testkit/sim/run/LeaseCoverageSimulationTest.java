@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Invariant 24 finds a broken rule of ADR 12 with each seed's own random mix. */
-@Tag("scenarios")
+@Tag("simulator-4")
 class LeaseCoverageSimulationTest {
     private static final int SEEDS = 200;
 

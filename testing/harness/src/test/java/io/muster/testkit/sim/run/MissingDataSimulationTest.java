@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The data oracle finds each way in which "no data is visible" can be taken for "there is no data". */
-@Tag("scenarios")
+@Tag("simulator-4")
 class MissingDataSimulationTest {
     private static final String STALE = "22: a stale copy is elected";
 

@@ -51,7 +51,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Bugs planted on purpose: the simulator must find each of them, or it finds nothing. */
-@Tag("oracles")
+@Tag("simulator-3")
 class MutantSimulationTest {
     /** The search starts at the seed that is known to catch a bug, and goes on if the simulator has changed since. */
     private static final int SEEDS = 1_000;

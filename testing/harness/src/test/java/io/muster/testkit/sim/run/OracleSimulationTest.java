@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each oracle finds planted bugs. The runs enable only what the bug needs, so a few seeds are enough, and pass without it. */
-@Tag("scenarios")
+@Tag("simulator-4")
 class OracleSimulationTest {
     private static final int SEEDS = 40;
     private static final Set<SimFeature> DURABLE = Set.of(SimFeature.DURABLE);

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A partition that kills its owners is parked, whatever else is led with it; outages that no partition causes park nothing. */
-@Tag("scenarios")
+@Tag("simulator-4")
 class PoisonSimulationTest {
     private static final long SECOND = 1_000_000_000;
     private static final List<Integer> BROKERS = List.of(4, 5, 6, 7);

@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A rollout that waits for nothing but each node's gate. Every node is a voter, so it also restarts the controller. */
-@Tag("scenarios")
+@Tag("simulator-4")
 class RolloutGateSimulationTest {
     private static final long SECOND = 1_000_000_000;
     private static final List<Integer> BROKERS = List.of(1, 2, 3);

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** One fault at a time in a healthy cluster: what exactly is promised for it. */
-@Tag("scenarios")
+@Tag("simulator-4")
 class ScenarioSimulationTest {
     private static final long MS = 1_000_000;
     private static final long SECOND = 1000 * MS;
