@@ -7,7 +7,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The forms in which a program can have a voter of this build. They differ in the libraries that Ratis runs on. Stateless. */
-enum Artifact {
+public enum Artifact {
     /** The jars in {@code lib}: Ratis runs on Muster's libraries. */
     DISTRIBUTION,
     /** {@code muster-embedded}: the same, all relocated. */
@@ -16,7 +16,7 @@ enum Artifact {
     VOTER;
 
     /** Includes the testkit and Logback. */
-    String classPath() {
+    public String classPath() {
         return switch (this) {
             case DISTRIBUTION -> Distribution.classPath();
             case EMBEDDED -> EmbeddedJar.pathWithTestkit();
@@ -34,7 +34,7 @@ enum Artifact {
     }
 
     /** The entries of {@link #classPath}, without directories. */
-    List<Path> jars() {
+    public List<Path> jars() {
         return split(classPath())
                 .filter(entry -> entry.endsWith(".jar"))
                 .map(Path::of)

@@ -26,14 +26,14 @@ import org.openqa.selenium.logging.LogEntry;
 import org.openqa.selenium.logging.LogType;
 
 /** Headless Chromium. The test is skipped where there is none. Not thread-safe. */
-final class Browser implements AutoCloseable {
+public final class Browser implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final String AXE = "/META-INF/resources/webjars/axe-core/4.6.3/axe.min.js";
 
     private final ChromeDriver driver;
 
     /** @param addresses what it may reach beside loopback */
-    Browser(String... addresses) {
+    public Browser(String... addresses) {
         ChromeOptions options = new ChromeOptions()
                 .setBinary(Script.require("chromium").toFile())
                 .addArguments(
@@ -61,7 +61,7 @@ final class Browser implements AutoCloseable {
         screen(1440, 1250, "light");
     }
 
-    void screen(int width, int height, String scheme) {
+    public void screen(int width, int height, String scheme) {
         driver.executeCdpCommand(
                 "Emulation.setDeviceMetricsOverride",
                 Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false));
@@ -70,16 +70,16 @@ final class Browser implements AutoCloseable {
                 Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", scheme))));
     }
 
-    void open(String address) {
+    public void open(String address) {
         driver.get(address);
     }
 
-    String evaluate(String expression) {
+    public String evaluate(String expression) {
         return String.valueOf(driver.executeScript("return " + expression));
     }
 
     /** Waits until the element shows all these texts. */
-    void sees(String selector, String... texts) {
+    public void sees(String selector, String... texts) {
         await().atMost(PATIENCE)
                 .pollInterval(Duration.ofMillis(300))
                 .untilAsserted(() -> assertThat(evaluate("document.querySelector('" + selector + "')?.innerText")
@@ -89,7 +89,7 @@ final class Browser implements AutoCloseable {
     }
 
     /** Presses Enter on the first button or link with this text, so all that the tests do can be done by keyboard. */
-    void press(String text) {
+    public void press(String text) {
         await().atMost(PATIENCE)
                 .ignoreExceptionsInstanceOf(WebDriverException.class)
                 .untilAsserted(() -> driver.findElement(
@@ -98,18 +98,18 @@ final class Browser implements AutoCloseable {
     }
 
     /** Presses Enter on the element that has the focus. */
-    void pressEnter() {
+    public void pressEnter() {
         new Actions(driver).sendKeys(Keys.ENTER).perform();
     }
 
-    void select(String selector, String option) {
+    public void select(String selector, String option) {
         driver.findElement(By.cssSelector(selector))
                 .findElement(By.xpath("option[.='" + option + "']"))
                 .click();
     }
 
     /** Runs the steps while the window is minimized. */
-    void whileHidden(Runnable steps) {
+    public void whileHidden(Runnable steps) {
         driver.manage().window().minimize();
         try {
             await().atMost(PATIENCE).until(() -> evaluate("document.hidden").equals("true"));
@@ -120,13 +120,13 @@ final class Browser implements AutoCloseable {
         }
     }
 
-    void type(String selector, String text) {
+    public void type(String selector, String text) {
         driver.findElement(By.cssSelector(selector)).clear();
         driver.findElement(By.cssSelector(selector)).sendKeys(text);
     }
 
     /** Saves a screenshot, and checks the view: no script has failed, nothing is wider than the screen, and WCAG 2 AA holds as far as axe can tell. */
-    void inspect(String name) throws IOException {
+    public void inspect(String name) throws IOException {
         Files.write(
                 Files.createDirectories(Path.of("target/screenshots")).resolve(name + ".png"),
                 driver.getScreenshotAs(OutputType.BYTES));
@@ -150,7 +150,7 @@ final class Browser implements AutoCloseable {
     }
 
     /** Inspects the status page on a phone and on a desktop; no card may clip its content. */
-    void inspectLayouts(String name) throws IOException {
+    public void inspectLayouts(String name) throws IOException {
         for (boolean isPhone : List.of(true, false)) {
             screen(isPhone ? 390 : 1440, isPhone ? 3000 : 1500, "light");
             inspect(isPhone ? name + "-phone" : name);

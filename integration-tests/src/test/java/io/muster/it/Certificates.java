@@ -9,11 +9,11 @@ import java.util.HashMap;
 import java.util.Map;
 
 /** What {@code muster cert} issues for a cluster: an authority, a certificate for each node, an operator and a viewer. */
-final class Certificates {
+public final class Certificates {
     /** The operator, in the name of her files. */
-    static final String ANNA = "operator-anna";
+    public static final String ANNA = "operator-anna";
     /** The viewer, in the name of his files. */
-    static final String BOB = "viewer-bob";
+    public static final String BOB = "viewer-bob";
 
     private final Path dir;
 
@@ -22,7 +22,7 @@ final class Certificates {
     }
 
     /** For the nodes 1 to {@code nodes}. */
-    static Certificates issue(Path dir, int nodes, NodeHosts places) {
+    public static Certificates issue(Path dir, int nodes, NodeHosts places) {
         String at = dir.toString();
         muster("ca", "--dir", at);
         for (int id = 1; id <= nodes; id++) {
@@ -38,12 +38,12 @@ final class Certificates {
     }
 
     /** Issues the certificate of a node anew, for the same key. */
-    void renew(int node, String valid) {
+    public void renew(int node, String valid) {
         muster("renew", dir.resolve("node-" + node + ".pem").toString(), "--ca", dir.toString(), "--valid", valid);
     }
 
     /** The same lines for every node. */
-    Map<String, String> settings() {
+    public Map<String, String> settings() {
         return Map.of(
                 "security.key.file", dir + "/node-${node.id}.key",
                 "security.certificate.file", dir + "/node-${node.id}.pem",
@@ -51,24 +51,24 @@ final class Certificates {
     }
 
     /** The lines of a node that accepts only TLS, and {@code others}. */
-    Map<String, String> required(Map<String, String> others) {
+    public Map<String, String> required(Map<String, String> others) {
         Map<String, String> all = new HashMap<>(settings());
         all.put("security.mode", "required");
         all.putAll(others);
         return all;
     }
 
-    Path file(String name) {
+    public Path file(String name) {
         return dir.resolve(name);
     }
 
     /** The config file that makes a command run in the name of {@code user}. */
-    String config(String user) {
+    public String config(String user) {
         return dir.resolve(user + ".properties").toString();
     }
 
     /** Connects in the name of {@code user}. The caller closes it. */
-    Identity identity(String user) {
+    public Identity identity(String user) {
         return Identity.open(
                 new SecurityFiles(dir.resolve(user + ".key"), dir.resolve(user + ".pem"), dir.resolve("ca.pem")));
     }

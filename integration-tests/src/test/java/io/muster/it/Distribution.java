@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The distribution under test, and its command line as a user types it. Stateless. */
-final class Distribution {
+public final class Distribution {
     private static final Path HOME = locate();
     private static final int END_SECONDS = 20;
 
@@ -36,31 +36,31 @@ final class Distribution {
         return home;
     }
 
-    static Path muster() {
+    public static Path muster() {
         return HOME.resolve("bin/muster");
     }
 
-    static Path home() {
+    public static Path home() {
         return HOME;
     }
 
     /** Its version, without the commit. */
-    static String version() {
+    public static String version() {
         return run("--version").out().split("[\\s+]", -1)[1];
     }
 
     /** Its jars, in the order of the launcher. */
-    static String classPath() {
+    public static String classPath() {
         return classPath(HOME);
     }
 
     /** The jars of any distribution. */
-    static String classPath(Path home) {
+    public static String classPath(Path home) {
         return libraryFiles(home, ".jar").stream().map(Path::toString).sorted().collect(Collectors.joining(":"));
     }
 
     /** An archive of loaded classes that the launcher has made since the jars were built. It shortens the start of a JVM. */
-    static Optional<Path> classArchive() {
+    public static Optional<Path> classArchive() {
         FileTime built = libraryFiles(".jar").stream()
                 .map(Distribution::changed)
                 .max(FileTime::compareTo)
@@ -71,7 +71,7 @@ final class Distribution {
     }
 
     /** The files in {@code lib} whose names end with {@code suffix}. */
-    static List<Path> libraryFiles(String suffix) {
+    public static List<Path> libraryFiles(String suffix) {
         return libraryFiles(HOME, suffix);
     }
 
@@ -93,19 +93,19 @@ final class Distribution {
     }
 
     /** What a command printed and how it ended. */
-    record Result(int exitCode, String out, String err) {
+    public record Result(int exitCode, String out, String err) {
         /** Both streams, for messages. */
-        String all() {
+        public String all() {
             return "exit " + exitCode + "\n--- out\n" + out + "--- err\n" + err;
         }
     }
 
-    static Result run(String... args) {
+    public static Result run(String... args) {
         return run(Duration.ofSeconds(60), Map.of(), args);
     }
 
     /** Runs `muster ARGS` to its end. */
-    static Result run(Duration limit, Map<String, String> env, String... args) {
+    public static Result run(Duration limit, Map<String, String> env, String... args) {
         List<String> command = new ArrayList<>();
         command.add(muster().toString());
         command.addAll(List.of(args));

@@ -23,7 +23,7 @@ public enum EarlierVersion {
     V0_6_0("7e66b38692f27875570cf374db5b13875ed8b51a", 9);
 
     /** Where a release's {@code muster-embedded} is, below its distribution. */
-    static final String EMBEDDED_JAR = "muster-embedded.jar";
+    public static final String EMBEDDED_JAR = "muster-embedded.jar";
 
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final String NO_HISTORY = "the git history does not contain the earlier release";

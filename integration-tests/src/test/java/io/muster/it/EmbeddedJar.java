@@ -8,32 +8,32 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The jar of {@code muster-embedded} that this build has made, and the libraries that an application has beside it. Stateless. */
-final class EmbeddedJar {
+public final class EmbeddedJar {
     private static final String DEPENDENCIES_AND_LOGGER = "(micrometer|HdrHistogram|Paguro|jspecify|slf4j|logback)-.*";
 
     private EmbeddedJar() {}
 
-    static Path file() {
+    public static Path file() {
         return jarOf("embedded");
     }
 
     /** A class path or module path. */
-    static String path() {
+    public static String path() {
         return file() + ":" + dependencies();
     }
 
     /** Of the harness, only the witness runs on this path: it uses no relocated library. */
-    static String pathWithTestkit() {
+    public static String pathWithTestkit() {
         return path() + ":" + jarOf("embedded-testkit") + ":" + NodeProcess.classesOf(WitnessWorkload.class);
     }
 
     /** The class path of the release that {@link EarlierVersion} has built in {@code home}. */
-    static String pathOfRelease(Path home) {
+    public static String pathOfRelease(Path home) {
         return home.resolve(EarlierVersion.EMBEDDED_JAR) + ":" + dependencies(home);
     }
 
     /** Its dependencies and Logback, as a class path or module path. */
-    static String dependencies() {
+    public static String dependencies() {
         return dependencies(Distribution.home());
     }
 
@@ -46,7 +46,7 @@ final class EmbeddedJar {
     }
 
     /** The command for a short-lived JVM. The caller may append to it. */
-    static List<String> java(String... arguments) {
+    public static List<String> java(String... arguments) {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home", ""), "bin", "java").toString(),
                 "-Xmx512m",

@@ -22,7 +22,7 @@ public final class GuestNode implements Workload {
     private static final int LARGEST_ENTRY_BYTES = LogCodec.MAX_ENTRY_BYTES - 100;
 
     /** What the program can be asked. */
-    enum Question {
+    public enum Question {
         /** Appends a barrier of the largest size, which changes nothing. Answers the outcome. */
         APPEND,
         /** Allocates 2 MiB of direct memory for itself. */
@@ -44,11 +44,11 @@ public final class GuestNode implements Workload {
         }
     }
 
-    static Path questionFile(Path config) {
+    public static Path questionFile(Path config) {
         return Path.of(config + ".question");
     }
 
-    static Path answerFile(Path config) {
+    public static Path answerFile(Path config) {
         return Path.of(config + ".answer");
     }
 

@@ -16,12 +16,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** A node of a {@link ProcessCluster}. Timeouts fail the test. Not thread-safe. */
-final class NodeProcess extends ManagedProcess {
+public final class NodeProcess extends ManagedProcess {
     /** Usually {@code muster node} runs on epoll, and a program on NIO, because it has no JVM flags. This reverses both. */
-    static final boolean SWAPS_TRANSPORTS = "swapped".equals(System.getProperty("test.transports"));
+    public static final boolean SWAPS_TRANSPORTS = "swapped".equals(System.getProperty("test.transports"));
 
     /** A voter logs this when it begins to take part in elections. */
-    static final String JOINED_QUORUM = "started in the quorum";
+    public static final String JOINED_QUORUM = "started in the quorum";
 
     private final Path config;
     private final Path dir;
@@ -34,7 +34,8 @@ final class NodeProcess extends ManagedProcess {
     private @Nullable Class<?> hostProgram;
     private Artifact artifact = Artifact.DISTRIBUTION;
 
-    NodeProcess(int id, Path dir, Path config, NodeHosts hosts, int rpcPort, int httpPort, List<String> nodeArgs) {
+    public NodeProcess(
+            int id, Path dir, Path config, NodeHosts hosts, int rpcPort, int httpPort, List<String> nodeArgs) {
         super(id, dir.resolveSibling(config.getFileName().toString().replace(".properties", ".log")), false);
         this.dir = dir;
         this.config = config;
@@ -44,54 +45,54 @@ final class NodeProcess extends ManagedProcess {
         this.nodeArgs = List.copyOf(nodeArgs);
     }
 
-    Path config() {
+    public Path config() {
         return config;
     }
 
     /** The storage directory. */
-    Path dir() {
+    public Path dir() {
         return dir;
     }
 
-    int rpcPort() {
+    public int rpcPort() {
         return rpcPort;
     }
 
-    int httpPort() {
+    public int httpPort() {
         return httpPort;
     }
 
     /** IP address of its listeners. */
-    String host() {
+    public String host() {
         return hosts.address(id());
     }
 
-    String endpoint() {
+    public String endpoint() {
         return host() + ":" + rpcPort;
     }
 
     /** The distribution that starts come from. */
-    Path home() {
+    public Path home() {
         return home;
     }
 
     /** Starts come from this distribution from now on. */
-    void setHome(Path distribution) {
+    public void setHome(Path distribution) {
         home = distribution;
     }
 
     /** Environment variables of every start from now on. */
-    void setEnvironment(Map<String, String> variables) {
+    public void setEnvironment(Map<String, String> variables) {
         environment = Map.copyOf(variables);
     }
 
     /** From now on {@link #start} runs the node inside this program. */
-    void setHostProgram(Class<?> program) {
+    public void setHostProgram(Class<?> program) {
         hostProgram = program;
     }
 
     /** The libraries of a host program while its home is this build. */
-    void setArtifact(Artifact libraries) {
+    public void setArtifact(Artifact libraries) {
         artifact = libraries;
     }
 
@@ -100,7 +101,7 @@ final class NodeProcess extends ManagedProcess {
         start(new String[0]);
     }
 
-    void start(String... extra) {
+    public void start(String... extra) {
         if (hostProgram != null) {
             startInside(hostProgram, extra);
         } else {
@@ -109,7 +110,7 @@ final class NodeProcess extends ManagedProcess {
     }
 
     /** Starts the node with further environment variables. */
-    void startWith(Map<String, String> env, String... extra) {
+    public void startWith(Map<String, String> env, String... extra) {
         List<String> command =
                 new ArrayList<>(List.of(home.resolve("bin/muster").toString(), "node", "-c", config.toString()));
         command.addAll(nodeArgs);
@@ -118,13 +119,13 @@ final class NodeProcess extends ManagedProcess {
     }
 
     /** Starts the node inside a program of these tests, which is given the config file and the node's arguments. */
-    void startInside(Class<?> program, String... extra) {
+    public void startInside(Class<?> program, String... extra) {
         String libraries = home.equals(Distribution.home()) ? artifact.classPath() : Distribution.classPath(home);
         startProgram(libraries + ":" + classesOf(program), program.getName(), extra);
     }
 
     /** Likewise for any program. */
-    void startProgram(String classPath, String mainClass, String... extra) {
+    public void startProgram(String classPath, String mainClass, String... extra) {
         List<String> command = javaCommand(classPath);
         command.addAll(List.of(mainClass, config.toString()));
         command.addAll(nodeArgs);
@@ -133,7 +134,7 @@ final class NodeProcess extends ManagedProcess {
     }
 
     /** The command for a program on the distribution's jars, without its main class. */
-    static List<String> javaCommand(String classPath) {
+    public static List<String> javaCommand(String classPath) {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home", ""), "bin", "java").toString(),
                 "-Xmx512m",
@@ -155,7 +156,7 @@ final class NodeProcess extends ManagedProcess {
     }
 
     /** Where the class file of a program of these tests is. */
-    static Path classesOf(Class<?> program) {
+    public static Path classesOf(Class<?> program) {
         try {
             return Path.of(
                     program.getProtectionDomain().getCodeSource().getLocation().toURI());
@@ -186,24 +187,24 @@ final class NodeProcess extends ManagedProcess {
     }
 
     /** Kills the process if it is running. */
-    void destroy() {
+    public void destroy() {
         if (isAlive()) {
             kill();
         }
     }
 
     /** Sends SIGTERM and returns the exit code. */
-    int stop() {
+    public int stop() {
         terminate();
         return awaitExit(30);
     }
 
-    void hangUp() {
+    public void hangUp() {
         signal("HUP");
     }
 
     /** Returns the exit code. */
-    int awaitExit(int seconds) {
+    public int awaitExit(int seconds) {
         if (!awaitExit(Duration.ofSeconds(seconds))) {
             throw new AssertionError("timed out waiting for node " + id() + " to exit\n" + tail());
         }
@@ -211,35 +212,35 @@ final class NodeProcess extends ManagedProcess {
     }
 
     /** The length of {@link #output()} in bytes. Thread-safe. */
-    long outputBytes() {
+    public long outputBytes() {
         return log().toFile().length();
     }
 
     /** The output with one character for each byte, so that values of {@link #outputBytes} are indexes into it. */
-    String rawOutput() {
+    public String rawOutput() {
         return new String(output().getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
     }
 
     /** The last lines the node printed, for messages. */
-    String tail() {
+    public String tail() {
         return "--- last lines of node " + id() + "\n" + String.join("\n", lastLines(30));
     }
 
     /** Its log lines about an expired lease, of all its processes. */
-    List<String> lapses() {
+    public List<String> lapses() {
         return output().lines()
                 .filter(line -> line.contains("the lease has expired"))
                 .toList();
     }
 
     /** The value of a metric without labels. */
-    double metric(String name) throws IOException {
+    public double metric(String name) throws IOException {
         return Double.parseDouble(
                 Script.found("(?m)^" + name + " (.*)", metrics()).get(0));
     }
 
     /** The response of {@code /metrics}. */
-    String metrics() throws IOException {
+    public String metrics() throws IOException {
         try (InputStream in = URI.create("http://" + host() + ":" + httpPort() + "/metrics")
                 .toURL()
                 .openStream()) {

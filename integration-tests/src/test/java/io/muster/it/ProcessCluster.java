@@ -54,15 +54,15 @@ import org.awaitility.core.ConditionTimeoutException;
  * A cluster of real processes on loopback: combined nodes 1..n, and broker-only nodes after them. Closing it kills what it
  * started, by process handle. Not thread-safe.
  */
-final class ProcessCluster extends ObservedCluster implements AutoCloseable {
-    static final String CLUSTER_ID = "5f0c2a3e-7f0b-4c55-9d7e-0f4a6d1b2c3d";
+public final class ProcessCluster extends ObservedCluster implements AutoCloseable {
+    public static final String CLUSTER_ID = "5f0c2a3e-7f0b-4c55-9d7e-0f4a6d1b2c3d";
 
     /** The default timeouts of these clusters: a node on saturated processors must not look dead. */
-    static final Map<String, String> PATIENT =
+    public static final Map<String, String> PATIENT =
             Map.of("quorum.election.timeout.ms", "2000", "broker.session.timeout.ms", "9000");
 
     /** For tests whose subject is a timeout. An empty value omits the key from the config files. */
-    static final Map<String, String> PRODUCTION_TIMEOUTS =
+    public static final Map<String, String> PRODUCTION_TIMEOUTS =
             PATIENT.keySet().stream().collect(Collectors.toUnmodifiableMap(key -> key, key -> ""));
 
     /** A retry gets the same reply. */
@@ -108,7 +108,7 @@ final class ProcessCluster extends ObservedCluster implements AutoCloseable {
         }
     }
 
-    static void write(Path file, String text) {
+    public static void write(Path file, String text) {
         try {
             Files.writeString(file, text, StandardCharsets.UTF_8);
         } catch (IOException e) {
@@ -117,11 +117,11 @@ final class ProcessCluster extends ObservedCluster implements AutoCloseable {
     }
 
     /** Formats and starts {@code voters} combined nodes and {@code brokers} broker-only nodes; waits until all may own work. */
-    static ProcessCluster start(Path root, int voters, int brokers) {
+    public static ProcessCluster start(Path root, int voters, int brokers) {
         return start(root, voters, brokers, List.of(), Map.of());
     }
 
-    static ProcessCluster start(
+    public static ProcessCluster start(
             Path root, int voters, int brokers, List<String> nodeArgs, Map<String, String> settings) {
         ProcessCluster cluster = prepare(root, voters, brokers, nodeArgs, settings);
         try {
@@ -135,18 +135,18 @@ final class ProcessCluster extends ObservedCluster implements AutoCloseable {
     }
 
     /** Formats, but starts nothing. */
-    static ProcessCluster prepare(
+    public static ProcessCluster prepare(
             Path root, int voters, int brokers, List<String> nodeArgs, Map<String, String> settings) {
         return prepare(root, voters, brokers, nodeArgs, settings, NodeHosts.LOOPBACK);
     }
 
     /** Formats, but starts nothing. */
-    static ProcessCluster prepare(
+    public static ProcessCluster prepare(
             Path root, int voters, int brokers, List<String> nodeArgs, Map<String, String> settings, NodeHosts hosts) {
         return new ProcessCluster(root, voters, brokers, nodeArgs, settings, hosts);
     }
 
-    void format(NodeProcess node) {
+    public void format(NodeProcess node) {
         Distribution.Result result =
                 Distribution.run("storage", "format", "-c", node.config().toString(), "--cluster-id", CLUSTER_ID);
         if (result.exitCode() != 0) {
@@ -155,61 +155,61 @@ final class ProcessCluster extends ObservedCluster implements AutoCloseable {
     }
 
     /** Asks the nodes over other connections from now on: with TLS, for example. */
-    void connectWith(Channels other) {
+    public void connectWith(Channels other) {
         channels.values().forEach(ManagedChannel::shutdownNow);
         channels.clear();
         connecting = other;
     }
 
     /** Sets the timeout of all waits. */
-    void setPatience(Duration limit) {
+    public void setPatience(Duration limit) {
         patience = limit;
     }
 
-    NodeProcess node(int id) {
+    public NodeProcess node(int id) {
         return nodes.get(id - 1);
     }
 
-    List<NodeProcess> nodes() {
+    public List<NodeProcess> nodes() {
         return nodes;
     }
 
     /** The nodes that were prepared with the controller role. */
-    List<NodeProcess> voters() {
+    public List<NodeProcess> voters() {
         return nodes.subList(0, layout.voters());
     }
 
     /** How it connects to its nodes. */
-    Channels connecting() {
+    public Channels connecting() {
         return connecting;
     }
 
-    boolean isVoter(int id) {
+    public boolean isVoter(int id) {
         return id <= layout.voters();
     }
 
     /** Port of a voter's Raft listener. */
-    int raftPort(int voter) {
+    public int raftPort(int voter) {
         return layout.quorumListener(voter).port();
     }
 
     /** An unused port. */
-    int freePort() {
+    public int freePort() {
         return ports.next();
     }
 
     /** Host and port of every voter's gRPC listener, as `--bootstrap` takes them. */
-    String bootstrap() {
+    public String bootstrap() {
         return layout.bootstrap(layout.voters());
     }
 
     /** An additional node with a modified copy of the config file of {@code like}. */
-    NodeProcess variant(NodeProcess like, int id, String dirName, Map<String, String> changes) {
+    public NodeProcess variant(NodeProcess like, int id, String dirName, Map<String, String> changes) {
         return variant(like, id, dirName, changes, List.of());
     }
 
     /** As above, started with the arguments of every other node. */
-    NodeProcess twin(NodeProcess like, String dirName) {
+    public NodeProcess twin(NodeProcess like, String dirName) {
         return variant(like, like.id(), dirName, Map.of(), nodeArgs);
     }
 
@@ -260,7 +260,7 @@ final class ProcessCluster extends ObservedCluster implements AutoCloseable {
      * Asks the controller, wherever it is; waits for one. The call is retried, so a change must be idempotent or have a request id. Use
      * {@code MusterAdmin} for other changes.
      */
-    <T> T controller(Function<AdminServiceGrpc.AdminServiceBlockingStub, T> call) {
+    public <T> T controller(Function<AdminServiceGrpc.AdminServiceBlockingStub, T> call) {
         return until("a controller answers", () -> tryController(stub -> failIfRefused(() -> call.apply(stub))))
                 .orElseThrow();
     }
@@ -276,7 +276,7 @@ final class ProcessCluster extends ObservedCluster implements AutoCloseable {
         }
     }
 
-    <T> Optional<T> tryController(Function<AdminServiceGrpc.AdminServiceBlockingStub, T> call) {
+    public <T> Optional<T> tryController(Function<AdminServiceGrpc.AdminServiceBlockingStub, T> call) {
         return nodes.stream()
                 .map(node -> ask(node, call))
                 .flatMap(Optional::stream)
@@ -342,7 +342,7 @@ final class ProcessCluster extends ObservedCluster implements AutoCloseable {
     }
 
     /** Empty if the node does not answer. */
-    Optional<DescribeNodeReply> describe(NodeProcess node) {
+    public Optional<DescribeNodeReply> describe(NodeProcess node) {
         return ask(
                 node,
                 admin -> NodeServiceGrpc.newBlockingStub(admin.getChannel())
@@ -350,14 +350,14 @@ final class ProcessCluster extends ObservedCluster implements AutoCloseable {
                         .describeNode(DescribeNodeRequest.getDefaultInstance()));
     }
 
-    void create(String name, int partitions, int replicas) {
+    public void create(String name, int partitions, int replicas) {
         create(CreateResourceRequest.newBuilder()
                 .setName(name)
                 .setPartitions(partitions)
                 .setReplicas(replicas));
     }
 
-    void create(CreateResourceRequest.Builder request) {
+    public void create(CreateResourceRequest.Builder request) {
         // The request id makes retries idempotent.
         request.setOptions(
                 ChangeOptions.newBuilder().setRequestId("create-" + request.getName() + "-" + UUID.randomUUID()));
@@ -374,7 +374,7 @@ final class ProcessCluster extends ObservedCluster implements AutoCloseable {
         return controller(ProcessCluster::allPartitions);
     }
 
-    static List<PartitionInfo> allPartitions(AdminServiceGrpc.AdminServiceBlockingStub stub) {
+    public static List<PartitionInfo> allPartitions(AdminServiceGrpc.AdminServiceBlockingStub stub) {
         List<PartitionInfo> all = new ArrayList<>();
         stub.listPartitions(ListPartitionsRequest.getDefaultInstance())
                 .forEachRemaining(piece -> all.addAll(piece.getPartitionsList()));
@@ -382,7 +382,7 @@ final class ProcessCluster extends ObservedCluster implements AutoCloseable {
     }
 
     /** Like {@link #awaitAllLedBy(int...)}, but asks only {@code brokers}: the others may be paused and never answer. */
-    void awaitAllLedByAsking(int... brokers) {
+    public void awaitAllLedByAsking(int... brokers) {
         awaitAllLedBy(
                 () -> IntStream.of(brokers)
                         .mapToObj(id -> ask(node(id), ProcessCluster::allPartitions))
@@ -391,7 +391,7 @@ final class ProcessCluster extends ObservedCluster implements AutoCloseable {
                 brokers);
     }
 
-    void awaitCanStop(int node) {
+    public void awaitCanStop(int node) {
         CanStopRequest question =
                 CanStopRequest.newBuilder().addBrokers(node).setStrict(true).build();
         awaitThat(
@@ -402,7 +402,7 @@ final class ProcessCluster extends ObservedCluster implements AutoCloseable {
     }
 
     /** Waits until the node has renewed its lease so many more times. Fails as soon as any node has logged a lapse. */
-    void awaitRenewalsWithoutLapse(NodeProcess node, int count) throws IOException {
+    public void awaitRenewalsWithoutLapse(NodeProcess node, int count) throws IOException {
         String renewals = "muster_agent_lease_renewals_total";
         double wanted = node.metric(renewals) + count;
         awaitThat("node " + node.id() + " renews its lease " + count + " times", () -> {
@@ -413,7 +413,7 @@ final class ProcessCluster extends ObservedCluster implements AutoCloseable {
     }
 
     /** Waits until {@code broker} leads something. */
-    void awaitLeads(int broker) {
+    public void awaitLeads(int broker) {
         awaitThat(
                 "broker " + broker + " leads something",
                 () -> tryController(ProcessCluster::allPartitions)
@@ -421,12 +421,12 @@ final class ProcessCluster extends ObservedCluster implements AutoCloseable {
                         .orElse(false));
     }
 
-    DescribeFeaturesReply features() {
+    public DescribeFeaturesReply features() {
         return controller(stub -> stub.describeFeatures(DescribeFeaturesRequest.getDefaultInstance()));
     }
 
     /** Waits until the node reports this version, with any commit. */
-    void awaitVersion(int id, String version) {
+    public void awaitVersion(int id, String version) {
         awaitThat(
                 "node " + id + " runs " + version,
                 () -> features().getNodesList().stream()

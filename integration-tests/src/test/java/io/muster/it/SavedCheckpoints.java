@@ -4,15 +4,15 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /** What the processes of {@code SavingBroker} have printed: the acknowledged saves, and the checkpoint with which each ownership began. */
-record SavedCheckpoints(List<Count> saved, List<Count> resumed) {
-    record Count(int partition, long epoch, long value) {}
+public record SavedCheckpoints(List<Count> saved, List<Count> resumed) {
+    public record Count(int partition, long epoch, long value) {}
 
-    static SavedCheckpoints of(String output) {
+    public static SavedCheckpoints of(String output) {
         return new SavedCheckpoints(counts("saved", output), counts("resumed", output));
     }
 
     /** The ownerships that began with less than had been acknowledged to an earlier one. */
-    List<Count> resumedBehind() {
+    public List<Count> resumedBehind() {
         return resumed.stream()
                 .filter(start -> saved.stream()
                         .anyMatch(save -> save.partition == start.partition

@@ -13,13 +13,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Runs a bash script as a user would type it, with {@code muster} on the PATH. Stateless. */
-final class Script {
+public final class Script {
     private static final int MINUTES_MAX = 10;
 
     private Script() {}
 
     /** Skips the test unless the machine has this command. */
-    static Path require(String command) {
+    public static Path require(String command) {
         Optional<Path> found = Stream.of(
                         System.getenv().getOrDefault("PATH", "").split(":", -1))
                 .map(dir -> Path.of(dir, command))
@@ -30,7 +30,7 @@ final class Script {
     }
 
     /** Prepares a script that ends at its first failure, and prints into {@code output}. */
-    static ProcessBuilder of(Path dir, String script, Path output) {
+    public static ProcessBuilder of(Path dir, String script, Path output) {
         ProcessBuilder builder = new ProcessBuilder("bash", "-ec", script)
                 .directory(dir.toFile())
                 .redirectErrorStream(true)
@@ -43,7 +43,7 @@ final class Script {
     }
 
     /** Returns all that it printed; fails unless it ends well. */
-    static String run(Path dir, String script) throws IOException, InterruptedException {
+    public static String run(Path dir, String script) throws IOException, InterruptedException {
         Path output = Files.createTempFile(dir, "script", ".out");
         Process process = of(dir, script, output).start();
         try {
@@ -59,7 +59,7 @@ final class Script {
     }
 
     /** The text that the first group of {@code pattern} matches, each time. */
-    static List<String> found(String pattern, String text) {
+    public static List<String> found(String pattern, String text) {
         return Pattern.compile(pattern)
                 .matcher(text)
                 .results()

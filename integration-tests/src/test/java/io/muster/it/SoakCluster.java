@@ -19,17 +19,17 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * The nodes of {@link SoakIT}: three voters and two brokers that run the replicated example. A restart would hide a leak, so the
+ * The nodes of {@code SoakIT}: three voters and two brokers that run the replicated example. A restart would hide a leak, so the
  * controller and one broker keep their processes while the levels are measured. Not thread-safe.
  */
-final class SoakCluster {
-    static final int VOTERS = 3;
-    static final int CONTROLLER = 1;
-    static final List<Integer> ALL = List.of(1, 2, 3, 4, 5);
-    static final List<Integer> RESTARTED = List.of(2, 3, 5);
+public final class SoakCluster {
+    public static final int VOTERS = 3;
+    public static final int CONTROLLER = 1;
+    public static final List<Integer> ALL = List.of(1, 2, 3, 4, 5);
+    public static final List<Integer> RESTARTED = List.of(2, 3, 5);
 
     /** The soak may share its processors with other work. */
-    static final Duration PATIENCE = Duration.ofMinutes(5);
+    public static final Duration PATIENCE = Duration.ofMinutes(5);
 
     /** The heap gives the smallest log segments. Netty starts its threads lazily, two for each processor. Dead objects must not count. */
     private static final String JVM_OPTIONS =
@@ -43,7 +43,7 @@ final class SoakCluster {
     private final SoakReport report;
     private int version = 1;
 
-    SoakCluster(ProcessCluster cluster, Path exampleClasses, SoakReport report) throws IOException {
+    public SoakCluster(ProcessCluster cluster, Path exampleClasses, SoakReport report) throws IOException {
         this.cluster = cluster;
         this.exampleClasses = exampleClasses;
         this.report = report;
@@ -54,7 +54,7 @@ final class SoakCluster {
         }
     }
 
-    void startAll() {
+    public void startAll() {
         ALL.forEach(this::launch);
         awaitSettled();
     }
@@ -91,7 +91,7 @@ final class SoakCluster {
     }
 
     /** Restarts these nodes one by one, with a new version of the application. */
-    void deploy(List<Integer> ids) {
+    public void deploy(List<Integer> ids) {
         version++;
         report.progress("Deploying v" + version + " to nodes " + ids);
         for (int id : ids) {
@@ -101,20 +101,20 @@ final class SoakCluster {
     }
 
     /** Runs {@code meanwhile} between the node's fence and its restart. */
-    void kill(int id, Runnable meanwhile) {
+    public void kill(int id, Runnable meanwhile) {
         whileFenced("Killing", id, NodeProcess::kill, meanwhile);
         start(id);
     }
 
     /** Runs {@code meanwhile} between the node's fence and its resumption. */
-    void pause(int id, Runnable meanwhile) {
+    public void pause(int id, Runnable meanwhile) {
         whileFenced("Pausing", id, NodeProcess::pause, meanwhile);
         cluster.node(id).resume();
         awaitSettled();
     }
 
     /** Gives the role back to {@link #CONTROLLER} after an election. A transfer names no target, so the third voter is stopped for it. */
-    void restoreController() {
+    public void restoreController() {
         int current = cluster.controllerId();
         if (current == CONTROLLER) {
             return;
@@ -133,7 +133,7 @@ final class SoakCluster {
     }
 
     /** Waits until all brokers are unfenced, and each partition has a leader and only ready replicas. */
-    void awaitSettled() {
+    public void awaitSettled() {
         cluster.nodes()
                 .forEach(node -> assertThat(node.isAlive())
                         .as(() -> "node " + node.id() + " is running\n" + node.tail())
@@ -146,7 +146,7 @@ final class SoakCluster {
                                 && partition.getReadyCount() == partition.getReplicasCount()));
     }
 
-    void awaitDroppedExcept(String topic) {
+    public void awaitDroppedExcept(String topic) {
         for (Host host : hosts) {
             cluster.awaitThat(
                     "the replicas of deleted topics are dropped from "
@@ -156,7 +156,7 @@ final class SoakCluster {
     }
 
     /** Takes no sample after an election, because a follower has fewer threads than a controller. */
-    void sample(boolean isWarm) throws IOException {
+    public void sample(boolean isWarm) throws IOException {
         if (cluster.controllerId() != CONTROLLER) {
             return;
         }

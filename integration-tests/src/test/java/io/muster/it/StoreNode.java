@@ -37,7 +37,7 @@ public final class StoreNode {
     }
 
     /** The store of the nodes whose config files are in this directory. */
-    static StoreFiles files(Path clusterDir) {
+    public static StoreFiles files(Path clusterDir) {
         try {
             return new StoreFiles(Files.createDirectories(clusterDir.resolve("store")));
         } catch (IOException e) {
@@ -45,7 +45,7 @@ public final class StoreNode {
         }
     }
 
-    static Muster join(String[] args, boolean closesAtShutdown) {
+    public static Muster join(String[] args, boolean closesAtShutdown) {
         Path config = Path.of(args[0]);
         int id = NodeConfigReader.read(config, Map.of()).nodeId();
         CompletableFuture<Muster> joined = new CompletableFuture<>(); // callbacks may start before join returns

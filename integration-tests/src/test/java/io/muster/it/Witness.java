@@ -13,12 +13,12 @@ import java.time.Duration;
 import java.util.List;
 
 /** Watches the work itself: the owners of all partitions report to it. Thread-safe. */
-final class Witness implements AutoCloseable {
+public final class Witness implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
 
     private final WitnessSink sink;
 
-    Witness() {
+    public Witness() {
         try {
             sink = WitnessSink.start();
         } catch (IOException e) {
@@ -27,28 +27,28 @@ final class Witness implements AutoCloseable {
     }
 
     /** The arguments of a node that reports here. */
-    List<String> nodeArgs() {
+    public List<String> nodeArgs() {
         return List.of("--workload", "witness", "--witness-sink", sink.address(), "--witness-interval", "200ms");
     }
 
     /** The workload of a node in this JVM that reports here. */
-    Workload workload(int node) {
+    public Workload workload(int node) {
         return new WitnessWorkload(node, HostPort.parse(sink.address()).bindAddress(), Duration.ofMillis(200));
     }
 
     /** All partitions are served from now on, and none ever had two owners. */
-    void seesAllServedByOneOwner(ProcessCluster cluster) throws InterruptedException {
+    public void seesAllServedByOneOwner(ProcessCluster cluster) throws InterruptedException {
         seesAllServedByOneOwner(cluster.partitions().size());
     }
 
-    void seesAllServedByOneOwner(int partitions) throws InterruptedException {
+    public void seesAllServedByOneOwner(int partitions) throws InterruptedException {
         assertThat(sink.awaitAllServed(partitions, System.nanoTime(), PATIENCE))
                 .as("all partitions are served")
                 .isTrue();
         assertThat(sink.overlaps()).isEmpty();
     }
 
-    List<Overlap> overlaps() {
+    public List<Overlap> overlaps() {
         return sink.overlaps();
     }
 

@@ -1,4 +1,4 @@
-package io.muster.it;
+package io.muster.it.applications;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,6 +14,7 @@ import io.muster.client.MusterAdmin;
 import io.muster.client.ResourceSpec;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
+import io.muster.it.Certificates;
 import io.muster.it.compat.Cli;
 import io.muster.it.compat.Nodes;
 import io.muster.it.jvm.JvmNode;

@@ -1,10 +1,11 @@
-package io.muster.it;
+package io.muster.it.applications;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.Candidacy;
 import io.muster.Muster;
 import io.muster.agent.Ownership;
+import io.muster.it.Script;
 import io.muster.it.compat.Javac;
 import io.muster.testkit.cluster.MusterTest;
 import io.muster.testkit.cluster.TestCluster;
@@ -28,7 +29,7 @@ import org.junit.platform.commons.support.ReflectionSupport;
 @Timeout(120)
 public class ElectionPagesTest {
     private static final String PROGRAM = """
-            import io.muster.*; import io.muster.agent.*; import io.muster.it.ElectionPagesTest.*; import java.time.*;
+            import io.muster.*; import io.muster.agent.*; import io.muster.it.applications.ElectionPagesTest.*; import java.time.*;
             class Pages {
                 static Candidacy latch(Muster muster, Cleanup cleanup) { %s return latch; }
                 static long compacted;

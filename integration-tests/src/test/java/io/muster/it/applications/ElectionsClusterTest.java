@@ -1,4 +1,4 @@
-package io.muster.it;
+package io.muster.it.applications;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,6 +12,7 @@ import io.muster.client.restart.RestartPlan;
 import io.muster.client.restart.RestartReport;
 import io.muster.client.restart.RestartScope;
 import io.muster.client.restart.RollingRestart;
+import io.muster.it.ProcessCluster;
 import io.muster.it.compat.Cli;
 import io.muster.testkit.cluster.TestCluster;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package io.muster.it;
+package io.muster.it.applications;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;

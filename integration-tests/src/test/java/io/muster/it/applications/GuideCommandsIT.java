@@ -1,8 +1,10 @@
-package io.muster.it;
+package io.muster.it.applications;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.config.ports.PortBlock;
+import io.muster.it.EmbeddedJar;
+import io.muster.it.Script;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,4 +1,4 @@
-package io.muster.it;
+package io.muster.it.applications;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -8,6 +8,7 @@ import io.muster.agent.Ownership;
 import io.muster.agent.Workload;
 import io.muster.client.Answers;
 import io.muster.client.ResourceSpec;
+import io.muster.it.ProcessCluster;
 import io.muster.it.compat.Cli;
 import io.muster.rpc.v1.JobInfo;
 import io.muster.rpc.v1.JobState;

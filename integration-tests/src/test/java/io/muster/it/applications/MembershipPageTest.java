@@ -1,9 +1,10 @@
-package io.muster.it;
+package io.muster.it.applications;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.muster.Muster;
+import io.muster.it.Script;
 import io.muster.it.compat.Javac;
 import io.muster.members.MembershipChange;
 import io.muster.testkit.cluster.MusterTest;

@@ -1,7 +1,9 @@
-package io.muster.it;
+package io.muster.it.build;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.it.Distribution;
+import io.muster.it.Script;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;

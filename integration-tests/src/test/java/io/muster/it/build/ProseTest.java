@@ -1,4 +1,4 @@
-package io.muster.it;
+package io.muster.it.build;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.SoftAssertions.assertSoftly;

@@ -1,10 +1,11 @@
-package io.muster.it;
+package io.muster.it.faults;
 
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.muster.client.transport.Channels;
 import io.muster.client.transport.ErrorStatus;
 import io.muster.error.ErrorCode;
+import io.muster.it.NodeProcess;
 import io.muster.it.history.Outcome;
 import io.muster.net.HostPort;
 import io.muster.rpc.v1.AdminServiceGrpc;

@@ -1,5 +1,6 @@
-package io.muster.it;
+package io.muster.it.faults;
 
+import io.muster.it.ProcessCluster;
 import io.muster.it.history.Outcome;
 import io.muster.it.history.Read;
 import io.muster.log.v1.OwnershipMode;

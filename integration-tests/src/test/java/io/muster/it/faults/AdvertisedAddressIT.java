@@ -1,8 +1,11 @@
-package io.muster.it;
+package io.muster.it.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.config.ports.FreePorts;
+import io.muster.it.Distribution;
+import io.muster.it.NodeProcess;
+import io.muster.it.ProcessCluster;
 import io.muster.log.v1.CauseKind;
 import io.muster.rpc.v1.AddressState;
 import io.muster.testkit.witness.WitnessSink;

@@ -1,10 +1,13 @@
-package io.muster.it;
+package io.muster.it.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.muster.client.Credentials;
 import io.muster.client.MusterAdmin;
+import io.muster.it.Certificates;
+import io.muster.it.Script;
+import io.muster.it.Witness;
 import io.muster.it.compat.Nodes;
 import io.muster.it.jvm.CapturedLog;
 import io.muster.it.jvm.JvmNode;

@@ -1,9 +1,11 @@
-package io.muster.it;
+package io.muster.it.faults;
 
 import io.grpc.Deadline;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.muster.client.transport.ErrorStatus;
+import io.muster.it.NodeProcess;
+import io.muster.it.ProcessCluster;
 import io.muster.it.history.CommitGap;
 import io.muster.it.history.FaultPeriod;
 import io.muster.it.history.Rule;

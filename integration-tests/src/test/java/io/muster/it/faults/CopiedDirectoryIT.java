@@ -1,7 +1,9 @@
-package io.muster.it;
+package io.muster.it.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.it.NodeProcess;
+import io.muster.it.ProcessCluster;
 import io.muster.log.v1.BrokerState;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,5 +1,8 @@
-package io.muster.it;
+package io.muster.it.faults;
 
+import io.muster.it.NodeProcess;
+import io.muster.it.ProcessCluster;
+import io.muster.it.StoreNode;
 import io.muster.it.store.StoreFiles;
 import io.muster.metadata.storage.StorageDirectory;
 import io.muster.rpc.v1.ListBrokersRequest;

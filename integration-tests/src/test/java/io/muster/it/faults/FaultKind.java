@@ -1,4 +1,4 @@
-package io.muster.it;
+package io.muster.it.faults;
 
 /** What the nemesis does. */
 enum FaultKind {

@@ -1,6 +1,7 @@
-package io.muster.it;
+package io.muster.it.faults;
 
 import io.muster.Muster;
+import io.muster.it.StoreNode;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 

@@ -1,5 +1,8 @@
-package io.muster.it;
+package io.muster.it.faults;
 
+import io.muster.it.Distribution;
+import io.muster.it.NodeProcess;
+import io.muster.it.ProcessCluster;
 import io.muster.rpc.v1.FinalizeFeaturesRequest;
 import io.muster.rpc.v1.SetRevocationRequest;
 import java.nio.file.Path;

@@ -1,5 +1,7 @@
-package io.muster.it;
+package io.muster.it.faults;
 
+import io.muster.it.NodeProcess;
+import io.muster.it.ProcessCluster;
 import io.muster.it.history.FaultPeriod;
 import io.muster.it.lab.WallClock;
 import io.muster.it.store.PrepareFault;

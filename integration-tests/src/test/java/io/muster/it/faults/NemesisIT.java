@@ -1,10 +1,16 @@
-package io.muster.it;
+package io.muster.it.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.SoftAssertions.assertSoftly;
 
 import io.muster.client.transport.Channels;
 import io.muster.error.MusterException;
+import io.muster.it.Artifact;
+import io.muster.it.Certificates;
+import io.muster.it.EarlierVersion;
+import io.muster.it.NodeProcess;
+import io.muster.it.ProcessCluster;
+import io.muster.it.StoreNode;
 import io.muster.it.history.CommittedLog;
 import io.muster.it.history.DataChecker;
 import io.muster.it.history.DataEvent;

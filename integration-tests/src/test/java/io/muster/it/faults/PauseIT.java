@@ -1,7 +1,10 @@
-package io.muster.it;
+package io.muster.it.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.it.NodeProcess;
+import io.muster.it.ProcessCluster;
+import io.muster.it.Witness;
 import io.muster.it.compat.Cli;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,8 +1,10 @@
-package io.muster.it;
+package io.muster.it.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.muster.it.NodeProcess;
+import io.muster.it.ProcessCluster;
 import io.muster.log.v1.BrokerState;
 import java.nio.file.Path;
 import java.time.Duration;

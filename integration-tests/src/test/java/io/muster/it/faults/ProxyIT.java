@@ -1,9 +1,12 @@
-package io.muster.it;
+package io.muster.it.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.ManagedChannel;
 import io.muster.client.transport.Channels;
+import io.muster.it.Certificates;
+import io.muster.it.NodeProcess;
+import io.muster.it.ProcessCluster;
 import io.muster.it.compat.Cli;
 import io.muster.log.v1.BrokerState;
 import io.muster.rpc.v1.AddressState;

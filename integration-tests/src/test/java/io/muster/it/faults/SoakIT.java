@@ -1,4 +1,4 @@
-package io.muster.it;
+package io.muster.it.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,6 +8,10 @@ import io.muster.client.MusterAdmin;
 import io.muster.client.MusterClient;
 import io.muster.client.ResourceSpec;
 import io.muster.client.transport.Channels;
+import io.muster.it.Certificates;
+import io.muster.it.Distribution;
+import io.muster.it.ProcessCluster;
+import io.muster.it.SoakCluster;
 import io.muster.it.soak.PropertyChanges;
 import io.muster.it.soak.ReplicatedExample;
 import io.muster.it.soak.ReplicatedExample.Writes;

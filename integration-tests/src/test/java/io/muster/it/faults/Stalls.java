@@ -1,4 +1,4 @@
-package io.muster.it;
+package io.muster.it.faults;
 
 import io.muster.it.history.FaultPeriod;
 import java.time.Duration;

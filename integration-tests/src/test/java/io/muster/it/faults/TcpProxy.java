@@ -1,4 +1,4 @@
-package io.muster.it;
+package io.muster.it.faults;
 
 import io.muster.task.Threads;
 import java.io.IOException;

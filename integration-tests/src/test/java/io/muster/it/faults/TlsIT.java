@@ -1,8 +1,14 @@
-package io.muster.it;
+package io.muster.it.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.client.transport.Channels;
+import io.muster.it.Certificates;
+import io.muster.it.Distribution;
+import io.muster.it.NodeProcess;
+import io.muster.it.ProcessCluster;
+import io.muster.it.Script;
+import io.muster.it.Witness;
 import io.muster.log.v1.BrokerState;
 import io.muster.security.Identity;
 import io.muster.testkit.process.NodeHosts;

@@ -1,10 +1,11 @@
-package io.muster.it;
+package io.muster.it.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.agent.Ownership;
 import io.muster.agent.Partition;
 import io.muster.agent.Workload;
+import io.muster.it.Script;
 import io.muster.it.compat.Cli;
 import io.muster.it.compat.Nodes;
 import io.muster.it.jvm.CapturedLog;

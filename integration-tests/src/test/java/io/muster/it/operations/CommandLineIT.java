@@ -1,7 +1,8 @@
-package io.muster.it;
+package io.muster.it.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.it.Distribution;
 import io.muster.it.compat.Nodes;
 import io.muster.rpc.v1.DescribeQuorumReply;
 import java.io.IOException;

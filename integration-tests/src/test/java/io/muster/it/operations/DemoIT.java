@@ -1,7 +1,10 @@
-package io.muster.it;
+package io.muster.it.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.it.Distribution;
+import io.muster.it.ProcessCluster;
+import io.muster.it.Script;
 import io.muster.it.lab.Skip;
 import io.muster.net.Loopback;
 import io.muster.testkit.process.NetworkLab;

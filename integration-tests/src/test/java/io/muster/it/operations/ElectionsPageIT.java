@@ -1,10 +1,12 @@
-package io.muster.it;
+package io.muster.it.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.Candidacy;
 import io.muster.agent.work.NoWorkload;
 import io.muster.config.ports.FreePorts;
+import io.muster.it.Browser;
+import io.muster.it.ProcessCluster;
 import io.muster.testkit.cluster.TestCluster;
 import java.time.Duration;
 import java.util.List;

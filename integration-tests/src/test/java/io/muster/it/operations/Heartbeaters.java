@@ -1,4 +1,4 @@
-package io.muster.it;
+package io.muster.it.operations;
 
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -6,6 +6,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.stub.StreamObserver;
 import io.muster.client.transport.Channels;
+import io.muster.it.ProcessCluster;
 import io.muster.metadata.record.LogCodec;
 import io.muster.metadata.record.PeerVersion;
 import io.muster.rpc.v1.Heartbeat;

@@ -1,9 +1,11 @@
-package io.muster.it;
+package io.muster.it.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.Workloads;
 import io.muster.config.ports.FreePorts;
+import io.muster.it.Browser;
+import io.muster.it.ProcessCluster;
 import io.muster.it.compat.Cli;
 import io.muster.testkit.cluster.TestCluster;
 import java.io.IOException;

@@ -1,9 +1,11 @@
-package io.muster.it;
+package io.muster.it.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.client.Answers;
 import io.muster.client.MusterAdmin;
+import io.muster.it.Distribution;
+import io.muster.it.ProcessCluster;
 import io.muster.rpc.v1.CreateResourceRequest;
 import java.nio.file.Path;
 import java.time.Duration;

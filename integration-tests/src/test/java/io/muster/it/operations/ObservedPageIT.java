@@ -1,4 +1,4 @@
-package io.muster.it;
+package io.muster.it.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,6 +7,9 @@ import io.muster.agent.Ownership;
 import io.muster.agent.Workload;
 import io.muster.client.Answers;
 import io.muster.config.ports.FreePorts;
+import io.muster.it.Browser;
+import io.muster.it.Distribution;
+import io.muster.it.ProcessCluster;
 import io.muster.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,4 +1,4 @@
-package io.muster.it;
+package io.muster.it.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -11,6 +11,9 @@ import io.muster.agent.Workload;
 import io.muster.client.Answers;
 import io.muster.client.ResourceSpec;
 import io.muster.config.ports.FreePorts;
+import io.muster.it.Browser;
+import io.muster.it.Certificates;
+import io.muster.it.Distribution;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.OperationKind;
 import io.muster.rpc.v1.ChangeOptions;

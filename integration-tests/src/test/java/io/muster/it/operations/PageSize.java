@@ -1,4 +1,6 @@
-package io.muster.it;
+package io.muster.it.operations;
+
+import io.muster.it.Browser;
 
 /**
  * The size of the status page.

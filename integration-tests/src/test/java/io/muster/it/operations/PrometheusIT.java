@@ -1,4 +1,4 @@
-package io.muster.it;
+package io.muster.it.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,6 +6,11 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.muster.Muster;
 import io.muster.Workloads;
+import io.muster.it.Certificates;
+import io.muster.it.Distribution;
+import io.muster.it.NodeProcess;
+import io.muster.it.ProcessCluster;
+import io.muster.it.Script;
 import io.muster.testkit.process.NodeHosts;
 import java.io.IOException;
 import java.net.URI;

@@ -1,9 +1,12 @@
-package io.muster.it;
+package io.muster.it.operations;
 
 import static org.awaitility.Awaitility.await;
 
 import io.muster.agent.work.NoWorkload;
 import io.muster.config.ports.FreePorts;
+import io.muster.it.Browser;
+import io.muster.it.Certificates;
+import io.muster.it.Script;
 import io.muster.testkit.cluster.TestCluster;
 import io.muster.testkit.process.NodeHosts;
 import java.io.IOException;

@@ -1,9 +1,11 @@
-package io.muster.it;
+package io.muster.it.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.muster.config.ports.PortBlock;
+import io.muster.it.Distribution;
+import io.muster.it.Script;
 import io.muster.it.compat.Javac;
 import java.io.File;
 import java.io.IOException;

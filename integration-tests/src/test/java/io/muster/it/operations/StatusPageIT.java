@@ -1,4 +1,4 @@
-package io.muster.it;
+package io.muster.it.operations;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -6,6 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.muster.agent.Ownership;
 import io.muster.agent.Workload;
 import io.muster.config.ports.FreePorts;
+import io.muster.it.Browser;
+import io.muster.it.Distribution;
+import io.muster.it.NodeProcess;
+import io.muster.it.ProcessCluster;
 import io.muster.it.lab.Skip;
 import io.muster.rpc.v1.SetBrokerCordonRequest;
 import io.muster.testkit.cluster.TestCluster;

@@ -1,4 +1,4 @@
-package io.muster.it;
+package io.muster.it.operations;
 
 import io.muster.security.Identity;
 import io.muster.task.Threads;

@@ -1,4 +1,4 @@
-package io.muster.it;
+package io.muster.it.operations;
 
 import io.muster.Muster;
 import io.muster.agent.NotOwnerException;

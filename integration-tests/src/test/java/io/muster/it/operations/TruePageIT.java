@@ -1,4 +1,4 @@
-package io.muster.it;
+package io.muster.it.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -8,6 +8,8 @@ import io.muster.agent.Ownership;
 import io.muster.agent.Workload;
 import io.muster.client.Answers;
 import io.muster.config.ports.FreePorts;
+import io.muster.it.Browser;
+import io.muster.it.ProcessCluster;
 import io.muster.it.compat.Cli;
 import io.muster.rpc.v1.ListJobsRequest;
 import io.muster.testkit.cluster.TestCluster;

@@ -1,8 +1,11 @@
-package io.muster.it;
+package io.muster.it.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.muster.it.Browser;
+import io.muster.it.NodeProcess;
+import io.muster.it.ProcessCluster;
 import io.muster.it.compat.Cli;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,8 +1,12 @@
-package io.muster.it;
+package io.muster.it.packaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.it.Artifact;
+import io.muster.it.GuestNode;
 import io.muster.it.GuestNode.Question;
+import io.muster.it.NodeProcess;
+import io.muster.it.ProcessCluster;
 import io.muster.rpc.v1.CreateResourceRequest;
 import java.io.IOException;
 import java.io.InputStream;

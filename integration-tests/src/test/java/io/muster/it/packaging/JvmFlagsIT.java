@@ -1,7 +1,14 @@
-package io.muster.it;
+package io.muster.it.packaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.it.Artifact;
+import io.muster.it.Certificates;
+import io.muster.it.EmbeddedJar;
+import io.muster.it.GuestNode;
+import io.muster.it.NodeProcess;
+import io.muster.it.ProcessCluster;
+import io.muster.it.Script;
 import io.muster.it.lab.Skip;
 import io.muster.testkit.process.NodeHosts;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package io.muster.it;
+package io.muster.it.packaging;
 
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,7 +1,9 @@
-package io.muster.it;
+package io.muster.it.packaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.it.Artifact;
+import io.muster.it.Script;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -1,7 +1,8 @@
-package io.muster.it;
+package io.muster.it.packaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.it.Script;
 import io.muster.it.lab.Skip;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -1,4 +1,4 @@
-package io.muster.it;
+package io.muster.it.packaging;
 
 import io.muster.Muster;
 import io.muster.agent.Ownership;

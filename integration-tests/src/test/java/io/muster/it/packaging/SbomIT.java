@@ -1,9 +1,10 @@
-package io.muster.it;
+package io.muster.it.packaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
+import io.muster.it.Distribution;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -1,7 +1,8 @@
-package io.muster.it;
+package io.muster.it.packaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.it.Artifact;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;

@@ -1,7 +1,11 @@
-package io.muster.it;
+package io.muster.it.packaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.it.Certificates;
+import io.muster.it.Distribution;
+import io.muster.it.NodeProcess;
+import io.muster.it.ProcessCluster;
 import io.muster.log.v1.BrokerState;
 import io.muster.rpc.v1.AddressState;
 import io.muster.testkit.process.NodeHosts;

@@ -1,7 +1,8 @@
-package io.muster.it;
+package io.muster.it.packaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.it.Distribution;
 import io.muster.it.build.PublicApi;
 import java.io.IOException;
 import java.nio.file.Files;

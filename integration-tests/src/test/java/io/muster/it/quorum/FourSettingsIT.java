@@ -1,4 +1,4 @@
-package io.muster.it;
+package io.muster.it.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -6,7 +6,10 @@ import static org.awaitility.Awaitility.await;
 import io.muster.client.locate.NodeQuestions;
 import io.muster.client.transport.Channels;
 import io.muster.config.ports.PortBlock;
-import io.muster.it.ValiditySampler.Span;
+import io.muster.it.Distribution;
+import io.muster.it.NodeProcess;
+import io.muster.it.Script;
+import io.muster.it.quorum.ValiditySampler.Span;
 import io.muster.metadata.storage.FileTree;
 import io.muster.net.HostPort;
 import io.muster.rpc.v1.DescribeNodeReply;
@@ -56,7 +59,7 @@ class FourSettingsIT {
                 dir.resolve("Orders.java"),
                 program.replace(
                         "lead(Ownership ownership) {",
-                        "lead(Ownership ownership) { io.muster.it.ValiditySampler.watch(ownership);"));
+                        "lead(Ownership ownership) { io.muster.it.quorum.ValiditySampler.watch(ownership);"));
         assertThat(ToolProvider.getSystemJavaCompiler()
                         .run(null, null, null, "-proc:none", "-cp", classPath(), source.toString()))
                 .isZero();

@@ -1,4 +1,4 @@
-package io.muster.it;
+package io.muster.it.quorum;
 
 import static io.muster.it.ProcessCluster.PATIENT;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -6,6 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.muster.client.Credentials;
 import io.muster.client.MusterClient;
 import io.muster.client.transport.Channels;
+import io.muster.it.Certificates;
+import io.muster.it.Distribution;
+import io.muster.it.ProcessCluster;
+import io.muster.it.Witness;
 import io.muster.members.LiveMember;
 import io.muster.security.Identity;
 import io.muster.testkit.process.NodeHosts;

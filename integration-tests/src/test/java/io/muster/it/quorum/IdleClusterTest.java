@@ -1,9 +1,10 @@
-package io.muster.it;
+package io.muster.it.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.muster.client.MusterClient;
+import io.muster.it.ProcessCluster;
 import io.muster.it.compat.Nodes;
 import io.muster.rpc.v1.DescribeQuorumRequest;
 import java.io.File;

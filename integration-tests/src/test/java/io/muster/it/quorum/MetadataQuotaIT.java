@@ -1,10 +1,12 @@
-package io.muster.it;
+package io.muster.it.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.muster.client.Answers;
 import io.muster.client.MusterAdmin;
+import io.muster.it.NodeProcess;
+import io.muster.it.ProcessCluster;
 import io.muster.log.v1.BrokerState;
 import io.muster.rpc.v1.CreateResourceReply;
 import io.muster.rpc.v1.CreateResourceRequest;

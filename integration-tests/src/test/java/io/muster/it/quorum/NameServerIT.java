@@ -1,7 +1,10 @@
-package io.muster.it;
+package io.muster.it.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.it.Distribution;
+import io.muster.it.NodeProcess;
+import io.muster.it.ProcessCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;

@@ -1,4 +1,4 @@
-package io.muster.it;
+package io.muster.it.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -9,6 +9,8 @@ import io.grpc.stub.ClientCalls;
 import io.muster.client.Credentials;
 import io.muster.client.locate.NodeQuestions;
 import io.muster.client.transport.Channels;
+import io.muster.it.Certificates;
+import io.muster.it.ProcessCluster;
 import io.muster.it.compat.Cli;
 import io.muster.it.compat.Nodes;
 import io.muster.it.jvm.JvmNode;

@@ -1,7 +1,10 @@
-package io.muster.it;
+package io.muster.it.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.it.NodeProcess;
+import io.muster.it.ProcessCluster;
+import io.muster.it.Script;
 import io.muster.metadata.storage.FileTree;
 import io.muster.rpc.v1.ListResourcesRequest;
 import io.muster.rpc.v1.ResourceInfo;

@@ -1,9 +1,14 @@
-package io.muster.it;
+package io.muster.it.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.client.Answers;
 import io.muster.client.MusterAdmin;
+import io.muster.it.Distribution;
+import io.muster.it.NodeProcess;
+import io.muster.it.ProcessCluster;
+import io.muster.it.StoreNode;
+import io.muster.it.Witness;
 import io.muster.it.history.DataChecker;
 import io.muster.it.history.DataEvent;
 import io.muster.it.history.DataEvent.Kind;

@@ -1,4 +1,4 @@
-package io.muster.it;
+package io.muster.it.quorum;
 
 import io.muster.cli.Main;
 import java.io.IOException;

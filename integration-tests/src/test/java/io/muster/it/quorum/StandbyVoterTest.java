@@ -1,7 +1,8 @@
-package io.muster.it;
+package io.muster.it.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.it.Witness;
 import io.muster.it.compat.Nodes;
 import io.muster.metadata.storage.FileTree;
 import java.nio.file.Path;

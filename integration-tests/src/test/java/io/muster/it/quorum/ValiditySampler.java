@@ -1,4 +1,4 @@
-package io.muster.it;
+package io.muster.it.quorum;
 
 import io.muster.agent.Ownership;
 import io.muster.task.Periodic;

@@ -1,10 +1,12 @@
-package io.muster.it;
+package io.muster.it.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.muster.it.NodeProcess;
+import io.muster.it.ProcessCluster;
 import io.muster.it.lab.Skip;
 import io.muster.it.lab.SmallDisk;
 import io.muster.rpc.v1.AdminServiceGrpc;

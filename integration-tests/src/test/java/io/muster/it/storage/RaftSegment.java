@@ -1,4 +1,4 @@
-package io.muster.it;
+package io.muster.it.storage;
 
 import com.google.protobuf.CodedInputStream;
 import io.muster.log.v1.LogEntry;

@@ -1,7 +1,9 @@
-package io.muster.it;
+package io.muster.it.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.it.NodeProcess;
+import io.muster.it.ProcessCluster;
 import io.muster.it.lab.SlowDisk;
 import io.muster.rpc.v1.ListBrokersRequest;
 import java.nio.file.Path;

@@ -1,7 +1,11 @@
-package io.muster.it;
+package io.muster.it.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.it.Distribution;
+import io.muster.it.NodeProcess;
+import io.muster.it.ProcessCluster;
+import io.muster.it.Script;
 import io.muster.it.lab.Skip;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,12 @@
-package io.muster.it;
+package io.muster.it.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.it.Distribution;
+import io.muster.it.EarlierVersion;
+import io.muster.it.NodeProcess;
+import io.muster.it.ProcessCluster;
+import io.muster.it.Witness;
 import io.muster.metadata.record.LogCodec;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,8 +1,19 @@
-package io.muster.it;
+package io.muster.it.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.client.transport.Channels;
+import io.muster.it.Artifact;
+import io.muster.it.Certificates;
+import io.muster.it.Distribution;
+import io.muster.it.EarlierVersion;
+import io.muster.it.EmbeddedJar;
+import io.muster.it.GuestNode;
+import io.muster.it.NodeProcess;
+import io.muster.it.ProcessCluster;
+import io.muster.it.Script;
+import io.muster.it.StoreNode;
+import io.muster.it.Witness;
 import io.muster.security.Identity;
 import io.muster.testkit.process.NodeHosts;
 import java.nio.file.Path;

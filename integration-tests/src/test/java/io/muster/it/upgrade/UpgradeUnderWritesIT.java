@@ -1,4 +1,4 @@
-package io.muster.it;
+package io.muster.it.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,7 +8,16 @@ import io.muster.client.MusterAdmin;
 import io.muster.client.MusterClient;
 import io.muster.client.ResourceSpec;
 import io.muster.client.transport.Channels;
+import io.muster.it.Artifact;
+import io.muster.it.Certificates;
+import io.muster.it.Distribution;
+import io.muster.it.EarlierVersion;
+import io.muster.it.EmbeddedJar;
+import io.muster.it.NodeProcess;
+import io.muster.it.ProcessCluster;
+import io.muster.it.SavedCheckpoints;
 import io.muster.it.SavedCheckpoints.Count;
+import io.muster.it.SoakCluster;
 import io.muster.it.compat.Javac;
 import io.muster.it.soak.ReplicatedExample;
 import io.muster.it.soak.ReplicatedExample.Writes;
