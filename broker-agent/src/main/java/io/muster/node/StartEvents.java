@@ -13,6 +13,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The events for which a starting node's background work waits. Polling for them would compete with the first election and with the first
  * grants. Thread-safe. Actions that depend on a stage must not block.
+ *
+ * <p>A start is bound by the CPU, mostly for class loading, so timers are only a fallback. Following another voter's feed and creating declared
+ * resources wait for a controller. The first comparison of settings and the JVM's meters also wait for the brokers to join; the first scrape
+ * adds the meters earlier.
  */
 public final class StartEvents implements AutoCloseable {
     /** Without a controller for this long, the work proceeds, so that it can report what is wrong. */

@@ -15,6 +15,20 @@ import java.util.function.Supplier;
 /**
  * Compares this voter's history with its leader's, in the questions that voters ask each other anyway. Raft's own messages reveal most
  * differences sooner, but not one between two entries with the same term and index. Thread-safe.
+ *
+ * <p>Raft rules out that two nodes apply different batches at one offset. These checks look for it nevertheless, within one log and generation,
+ * and act only on proof:
+ *
+ * <ul>
+ *   <li>A follower compares each message of its leader with its committed entries. The proof is another term at a committed index.
+ *   <li>A follower compares its history with the leader's every 5 s, here. The proof is another epoch at an offset, or another digest of the
+ *       current epoch's batches.
+ *   <li>A voter checks the image with which a watcher resumes. The proof is another epoch at that offset.
+ *   <li>A broker compares its image with the start of the controller's epoch. The proof is a batch of an earlier epoch beyond that offset.
+ * </ul>
+ *
+ * <p>Nodes of 0.6.0 send nothing to compare, and do not check themselves; {@code muster health} names such a voter if it takes no entries. A
+ * diverged voter rejoins under a new Raft id, so its promises expire like those of any replaced voter.
  */
 final class Divergence implements LogListener {
     private final RatisMetadataLog log;

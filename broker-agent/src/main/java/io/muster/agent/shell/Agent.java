@@ -59,6 +59,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>For proof of death to be one, the node opens the gRPC listener at {@link AgentSettings#endpoint()} before
  * {@link #start} and closes it only after {@link #close} has returned.
+ *
+ * <p>An idle broker that is not a voter has six threads, of which only this one is its own. All members of a JVM share two timers and three
+ * event loops, and their feeds share a pool. One timer and one loop carry only lease renewals. Other threads exit after a few idle seconds, and
+ * background checks sleep until a deadline or a signal, except those that detect pauses or silence. An HTTP listener, TLS, the admin client and
+ * a workload that overrides {@code unhealthyReason} each add threads.
+ *
+ * <p>On a busy host, the scheduler can stop an application's thread for seconds while it holds a lock. This thread shares locks with the
+ * application: those of hand-overs, ready sets, callback queues, the logger and the meters. So heartbeats may wait, but the threads for lease
+ * renewals take none of these locks, and the lease and its clock are lock-free.
  */
 public final class Agent implements AutoCloseable {
     private static final SafeLogger LOG = SafeLogger.of(Agent.class);

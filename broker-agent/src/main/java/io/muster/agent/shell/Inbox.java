@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * Other inputs are bounded by their causes: one callback for each partition, one renewal for each heartbeat.
  *
  * <p>All but those two kinds of input are bulk work, and are handed out only with a compute slot. The session is served meanwhile.
+ *
+ * <p>A closing agent needs no slot, nor do the later slices of a change of more than 1,000 replicas.
  */
 final class Inbox implements SessionClient.Events, FeedListener {
     /** Most steps of the feed that wait. */

@@ -19,6 +19,9 @@ import java.util.concurrent.TimeUnit;
 /**
  * Asks the controller once a second for a confirmed offset, and so proves how old the routes are at most. If the followed
  * voter is behind for long, because it is cut off from the others, the feed changes to another one. Thread-safe; has one thread.
+ *
+ * <p>The check normally appends nothing: the controller answers with the time since a majority confirmed its term. After three heartbeat
+ * intervals without such a confirmation, it makes a strict read.
  */
 public final class AgeCheck implements AutoCloseable {
     private static final SafeLogger LOG = SafeLogger.of(AgeCheck.class);

@@ -13,6 +13,14 @@ import java.util.function.Supplier;
  * broker that is FENCING has work that is still to be taken from it, a partition without a leader is still to be granted, one that is
  * releasing is still to be granted on, a resource with fewer or more partitions than planned is still to be created or deleted.
  *
+ * <p>After a failover, a duty or a repeated report resumes most decisions. These need more:
+ *
+ * <ul>
+ *   <li>A fence: the next controller does not know whether the lease had expired, so it waits for that again.
+ *   <li>An operator's fence: the reply is stored with the last piece, and a retry with the same request id waits for it.
+ *   <li>The replacement of a broker's process: the old one stays fenced, and the next registration of the new one continues.
+ * </ul>
+ *
  * @param <R> what the asker gets when the decision is committed
  */
 public interface Command<R> {

@@ -10,7 +10,11 @@ import io.muster.rpc.v1.RolloutStatus;
 import java.util.List;
 import java.util.Optional;
 
-/** What brokers currently confirm, as opposed to what the log lists. Decisions about data rest on it. */
+/**
+ * What brokers currently confirm, as opposed to what the log lists. Decisions about data rest on it.
+ *
+ * <p>A replica without a report raises no alarm at first, but never counts as a copy in a decision.
+ */
 public interface Evidence {
     /** Believes the log; for forecasts, whose brokers are hypothetical. */
     Evidence ASSUMED = assuming(RecentFailures.NONE);

@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * alone for a while. Then it takes part in a few changes in each round, twice as many each second, like one that has just returned. In
  * an overload, the same holds for the whole cluster. The ramp of a returned broker begins when it has caught up: a leadership
  * would wait behind that work. One without strain that starts its partitions quickly doubles at once. Not thread-safe.
+ *
+ * <p>Drains and repairs are not throttled.
  */
 final class BalancePace {
     private static final SafeLogger LOG = SafeLogger.of(BalancePace.class);

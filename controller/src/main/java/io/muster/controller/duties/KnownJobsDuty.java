@@ -9,7 +9,11 @@ import io.muster.metadata.record.Feature;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Records the resources whose owners report periodic jobs within a second, and those that have ceased to within ten. Not thread-safe. */
+/**
+ * Records the resources whose owners report periodic jobs within a second, and those that have ceased to within ten. Not thread-safe.
+ *
+ * <p>With that record, from format level 10 on, a new controller lists a job that has neither a checkpoint nor a report.
+ */
 final class KnownJobsDuty {
     private static final SafeLogger LOG = SafeLogger.of(KnownJobsDuty.class);
     private static final long PAUSE_NS = 1_000_000_000;

@@ -14,7 +14,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the voters' reports during one term, and passes them to {@link MajorityLeases}. Used by the liveness thread. */
+/**
+ * Collects the voters' reports during one term, and passes them to {@link MajorityLeases}. Used by the liveness thread.
+ *
+ * <p>The reports say how long each broker has been silent, so brokers that are lost together with a controller fail over as fast as any other.
+ * The session timeouts restart if a majority's reports are half a session timeout overdue. A voter also counts silence anew if no controller has
+ * polled it for a session timeout. In both cases, the voters themselves may have been paused or isolated.
+ *
+ * <p>The controller transfers the leadership to a voter that hears at least two brokers, and more than twice as many as it does, for one lease.
+ * It resigns after about three session timeouts without reports from a majority.
+ */
 final class ReportPoller {
     private static final SafeLogger LOG = SafeLogger.of(ReportPoller.class);
 

@@ -15,6 +15,7 @@ import io.muster.error.MusterException;
  */
 public record LoopSettings(
         int maxQueue, int entriesInFlightMax, int batchesPerEntryMax, int bytesPerEntryMax, int bytesPerPieceMax) {
+    /** The system property with which tests make pieces smaller. */
     private static final String PIECE_BYTES = "muster.decision.piece.bytes";
 
     /** The limits in production. */

@@ -15,6 +15,9 @@ import java.util.Map;
  * <p>A balance move that has never reported progress has no deadline. A repair is redirected once after 10 s if its target has finished
  * and reported nothing, while other brokers have finished copies of the resource. For durable data, the timeouts run only while a leader
  * serves the partition.
+ *
+ * <p>Below the minimum of ready replicas, the leaders take turns. A target is then also redirected if it has made no progress for 30 s under
+ * each of two consecutive leaders. Each redirect doubles the required number of leader changes.
  */
 final class CopyDeadlines {
     static final long STALLED_NS = 30_000_000_000L;

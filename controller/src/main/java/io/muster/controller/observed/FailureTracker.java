@@ -25,6 +25,8 @@ import java.util.stream.Stream;
 /**
  * Derives {@link RecentFailures} from the reports of one term. {@link #current} is thread-safe, and {@link #report} only queues, so a heartbeat
  * never waits for the decision loop. The rest belongs to the loop's thread.
+ *
+ * <p>The results only choose among safe changes, so losing them in a failover costs time but no data.
  */
 public final class FailureTracker {
     /** Further reports are dropped while the loop is busy; brokers repeat them. */

@@ -8,7 +8,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** The runs of jobs that operators have asked for, and that their owners have not accepted yet. After a failover, the client asks again. Thread-safe. */
+/**
+ * The runs of jobs that operators have asked for, and that their owners have not accepted yet. After a failover, the client asks again.
+ * Thread-safe.
+ *
+ * <p>Answers to heartbeats repeat an order until the owner confirms it. The offset of its request identifies it, so a retry runs nothing twice.
+ */
 public final class JobOrders {
     private record Pending(JobOrder order, Set<Integer> owners, CompletableFuture<Void> accepted) {}
 

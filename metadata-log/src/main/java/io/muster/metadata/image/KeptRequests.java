@@ -15,6 +15,8 @@ import org.organicdesign.fp.collections.PersistentTreeMap;
 /**
  * Applied requests, by their ids. The newest are kept with their replies; of older ones, only the id is kept. A late
  * retry of an older one is refused, because it must not be applied again. Immutable.
+ *
+ * <p>A request is kept with a digest of its content, so a different request with the same id is refused.
  */
 final class KeptRequests {
     static final KeptRequests NONE =

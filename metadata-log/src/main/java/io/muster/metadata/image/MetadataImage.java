@@ -180,7 +180,10 @@ public final class MetadataImage {
         return new ImageEditor(this).apply(batch);
     }
 
-    /** Tells apart logs with the same cluster id. A restore or a recovery keeps it. 0 if the log was created below format level 5. */
+    /**
+     * Tells apart logs with the same cluster id: it is the timestamp of the first batch. Feed messages and registrations carry it, so that no
+     * follower continues its image with another log. A restore or a recovery keeps it. 0 if the log was created below format level 5.
+     */
     public long logId() {
         return logId;
     }

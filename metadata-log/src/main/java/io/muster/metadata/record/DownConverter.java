@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Converts batches and snapshots for a reader of an older format level. The result has the same offsets, brokers, resources, leaders and ready
  * sets. It lacks what the later levels added, so it must never be stored. Immutable.
+ *
+ * <p>Clients do not register, so {@code features finalize} cannot wait for them. A voter converts the feed for each client instead. The
+ * conversion is stateless, so a watch continues through a finalize, and resumes on any voter. Brokers and backups get the log's own level.
  */
 public final class DownConverter {
 

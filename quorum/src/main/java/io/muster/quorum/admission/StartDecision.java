@@ -21,6 +21,8 @@ import java.util.stream.Collectors;
  *
  * <p>Two things must not happen. A Raft id must not vote after it has forgotten a vote or an entry, so each start is checked against the
  * records of <em>witnesses</em>. And a log must not start beside another one, so any sign of a log forbids founding.
+ *
+ * <p>A voter without a log enters the newest generation that other nodes know.
  */
 public final class StartDecision {
     private final StartingVoter self;

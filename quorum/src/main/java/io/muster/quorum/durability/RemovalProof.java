@@ -9,6 +9,8 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 /**
  * Tells a refused sender the index of a committed configuration that does not name it. A leader does not send the final configuration to
  * a leaving voter, which learns in this way that the change is complete. Stateless.
+ *
+ * <p>A voter also asks the others at its start, and every five seconds.
  */
 final class RemovalProof {
     private static final Metadata.Key<byte[]> INDEX =

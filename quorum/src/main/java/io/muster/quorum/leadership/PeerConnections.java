@@ -39,6 +39,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A leader watches the replies to its appends. A voter without a leader probes all others, because Ratis does not report failed vote
  * requests. A follower probes the other followers, so that the connections are open when an election needs them. {@link #look} is
  * called by one thread; the rest is thread-safe.
+ *
+ * <p>A connection counts as silent after two election timeouts, or four on the leader, and at least two seconds. {@link FollowerSilence} allows
+ * longer for a snapshot or a slow link.
  */
 public final class PeerConnections {
     /** Interval at which {@link #look} should be called. */

@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * the others are unknown when the cluster first starts. {@code StartDecision} binds the id to
  * the directory instead. A voter that is added later has an id that was never used, "4-9f86d081884c": a new disk is a new voter to Raft,
  * which forgets neither a vote nor an address. Stateless.
+ *
+ * <p>Such an id is written to the voter's disk before it responds to any request. So a directory that was restored to a state before that write
+ * has no vote.
  */
 public final class RatisIds {
     private RatisIds() {}

@@ -18,6 +18,9 @@ import java.util.function.Supplier;
  * Decides whether a message proves that this voter's generation has a successor. A mistake stops a healthy quorum, so the cluster id is
  * not enough: a restore drill and a re-created cluster have the same one. The sender must be a bootstrap server that follows the same log,
  * or a broker that this log has registered with the same directory and address. Callers check its certificate. Thread-safe.
+ *
+ * <p>Two cases remain if a cluster is re-created with the same name. A starting voter cannot recognize a node of the earlier cluster that has
+ * only a generation number. And a restarted broker that declares no data may join either cluster, and so stop the voter of its own node.
  */
 public final class GenerationEvidence {
     private final StorageDirectory storage;

@@ -9,6 +9,9 @@ import java.util.Map;
 /**
  * Measures how many calls of {@code release} may be in progress at once. If they share a lock, each one waits for the others, and too many
  * would exceed the release timeout. Not thread-safe.
+ *
+ * <p>An owner reports that the actions of a revoked partition have ended only while all its releases would end in time. That report lets the
+ * next hand-over overlap with {@code release}; without it, the next one waits for the acknowledgement.
  */
 final class ReleasePace {
     private static final int RESOURCES_MAX = 1_000;

@@ -12,8 +12,8 @@ import java.util.function.LongSupplier;
  *
  * <p>Two other clocks show the suspended time: the time since boot, where the system tells it, and the wall clock, which is corrected
  * afterwards even if the guest cannot see that it was paused. When one of them is ahead of {@code nanoTime} by more than {@link
- * #TOLERANCE_NS}, the difference is added. A wall clock that was only set forward looks the same: the lease ends, and the next
- * heartbeat begins another. A wall clock that is set back changes nothing.
+ * #TOLERANCE_NS}, the difference is added. A wall clock that was only set forward looks the same, and shortens the
+ * lease by the step. A wall clock that is set back changes nothing.
  *
  * <p>Thread-safe and lock-free, because guards and lease renewals share it; mostly two clock reads. Each caller compares the clocks
  * itself, so it never depends on another thread that has seen a suspension and has not published it yet.

@@ -15,7 +15,12 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Counts the partitions that this broker was granted and does not serve yet, so that the controller can pace hand-overs. Not thread-safe. */
+/**
+ * Counts the partitions that this broker was granted and does not serve yet, so that the controller can pace hand-overs. Not thread-safe.
+ *
+ * <p>The broker has room for {@code broker.lead.concurrency} starts and a short queue, or for as many as it has completed recently. Stuck and
+ * failing partitions do not count.
+ */
 public final class StartingLeads {
     /** The most calls that planned hand-overs may queue. They keep the threads busy while the next grants are on their way. */
     private static final int QUEUED_MAX = 16;

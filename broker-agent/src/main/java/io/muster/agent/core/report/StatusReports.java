@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reports the replicas that are not steady, each once per change and session. Steady replicas cost neither memory nor traffic, and a state
  * that begins and ends between two heartbeats is not sent. Not thread-safe.
+ *
+ * <p>An update names the offset up to which the list is complete. A leader without an entry is serving if its leader epoch is below that offset.
  */
 public final class StatusReports {
     private static final long SECOND_NS = 1_000_000_000L;

@@ -20,6 +20,9 @@ import java.util.OptionalLong;
  *
  * <p>Registrations are no obstacle: after a full stop, they all name the old release. The bound of the session timeout is never lowered,
  * because brokers may still hold leases from the old controller.
+ *
+ * <p>The controller accepts no session and runs no duty until this has committed. The replay itself reads every level and never migrates, so
+ * {@code log verify} can compare it with old snapshots.
  */
 public record RaiseLevel(long sessionTimeoutMs, LeaseTermsRecord terms) implements Command<Boolean> {
     /** The refusal of sessions and changes until it is committed. */

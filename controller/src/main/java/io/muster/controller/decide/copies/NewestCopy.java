@@ -34,6 +34,8 @@ import java.util.stream.IntStream;
  * <p>A resume is also rejected if a restarted broker may have a copy that its application does not declare, or if the broker with the
  * best copy cannot run the resource. It first waits for one session timeout after an election, and at most 8 s, so that brokers which the
  * backup does not list can register.
+ *
+ * <p>The log records the choice as the partition's target, so it survives a failover.
  */
 public final class NewestCopy {
     /**

@@ -15,6 +15,9 @@ import java.util.PrimitiveIterator;
 /**
  * A broker gives up its work: all at once when it is fenced, a few hand-overs at a time when it wants to leave. From here on the
  * decision gives it nothing new. Not thread-safe; lives for one decision.
+ *
+ * <p>A stopping broker releases 16 partitions at a time, or a sixteenth if it leads more than 256, or as many of one resource as it has
+ * completed in the last 50 ms. Releases that take over a second do not count.
  */
 public final class Departure {
     private static final int FEWEST_HAND_OVERS_AT_ONCE = 16;

@@ -21,6 +21,9 @@ import java.util.List;
  * Changes the entries of one broker, together with the leaderships that depend on them. A grant belongs to the entry that the broker had at
  * that time, so any change of the entry revokes it in the same batch. The broker relies on that when it releases before it sees the revoke.
  * Not thread-safe; lives for one decision.
+ *
+ * <p>An entry is a name and an id that rises within one process. From format level 10 on, the offset of its last record is its place in the
+ * queue, so the record is repeated for an owner that loses the name.
  */
 final class EntryChanges {
     private final MetadataImage image;

@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A partition is parked when its row of strikes is long enough <em>and</em> it stands out: hardly another one has nearly as
  * many. In an outage that is not the partitions' fault (everything is killed while it starts) many fail
  * alike and nothing is parked. Not thread-safe; lives for one decision.
+ *
+ * <p>A partition that alone has twice the required strikes is parked, however many others once failed with it.
  */
 public final class Suspicions {
     /** How long an owner has to say that it leads well, once it must: a heartbeat that gets lost is said again within it. */

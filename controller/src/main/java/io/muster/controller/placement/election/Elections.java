@@ -170,7 +170,8 @@ public final class Elections {
 
     /**
      * Another leader to copy from, if two replicas have stalled: a target of the current move, and an earlier target or an eligible
-     * replica. That points to the leader's link. Below the minimum there are no writes, so the leader cannot detect it.
+     * replica. That points to the leader's link. Below the minimum there are no writes, so the leader cannot detect it. If no other replica is
+     * ready, an eligible one that has stalled becomes the leader.
      */
     public int otherCopySource(PartitionState state) {
         if (!state.isBelowMinReady() || state.leader() == NONE) {

@@ -17,6 +17,9 @@ import java.util.function.ObjIntConsumer;
  * <p>Repeated planning ends (invariant 9). Take the brokers' levels, highest first: of the large partitions that they lead, of all that
  * they lead, and then the same of what they hold. Each step lowers one of these four lists, and leaves the earlier ones unchanged. Not
  * thread-safe; lives for one decision.
+ *
+ * <p>Two rules prevent oscillation: brokers quantize their loads with hysteresis, and a step must improve its pair of brokers by more than a
+ * tolerance.
  */
 public final class LoadBalancer {
     private final BrokerIndex brokers;

@@ -10,6 +10,8 @@ import java.util.function.LongSupplier;
 /**
  * A watcher that gets only what one broker needs. What concerns the broker goes at once; that the log has gone on for others is
  * told a little later, once for all steps in between, because hundreds of brokers are told.
+ *
+ * <p>A broker uses a lease after a gap only with a current image. So while the log grows, that lease can start later by this pause.
  */
 final class ExcerptWatcher extends Watcher {
     static final long OTHERS_EVERY_MS = 50;

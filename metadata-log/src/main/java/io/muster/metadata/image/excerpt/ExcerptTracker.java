@@ -18,7 +18,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.IntIterator;
 
-/** Tracks pending image changes for each broker that reads excerpts. Changes are coalesced, so a slow reader costs no more than a fast one: it receives only the latest state. Thread-safe. */
+/**
+ * Tracks pending image changes for each broker that reads excerpts. Changes are coalesced, so a slow reader costs no more than a fast one: it
+ * receives only the latest state. Thread-safe.
+ *
+ * <p>An excerpt has the partitions of which the broker has a replica or a pending release, and the brokers that share a replicated one with it.
+ * With a replica of a singleton, it has all brokers. The readiness of other replicas may be stale, because it changes often and does not affect
+ * the broker. Replicas of replicated resources do receive every change.
+ */
 public final class ExcerptTracker {
     private final Supplier<MetadataImage> newest;
     /** The image that the readers' pending changes lead to. */
