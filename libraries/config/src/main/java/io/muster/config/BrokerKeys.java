@@ -166,9 +166,9 @@ public final class BrokerKeys {
             KeyTypes.millis(0, HOUR_MS),
             "10000",
             Role.ALL,
-            "How long a stopping node waits for the next owners of its partitions. If this key is set, it also limits the wait for "
-                    + "running guarded actions and callbacks, which is otherwise five minutes. Set it only for longer runs, for a "
-                    + "leave that copies data, or below a supervisor's grace period that you cannot raise.");
+            "How long a stopping node waits for the next owners of its partitions. Setting it, even to its default, also limits "
+                    + "the wait for running guarded actions and callbacks, which is otherwise five minutes. Set it only for longer "
+                    + "runs, for a leave that copies data, or below a supervisor's grace period that you cannot raise.");
 
     private static final long STOP_LIMIT_MS = 300_000;
 
