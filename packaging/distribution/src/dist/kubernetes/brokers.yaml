@@ -21,6 +21,15 @@ data:
     broker.leave.on.shutdown=true
     shutdown.timeout.ms=300000
 ---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: muster-broker
+spec:
+  maxUnavailable: 1 # the next eviction waits until a new pod is ready, but not for the copies
+  selector:
+    matchLabels: {app: muster-broker}
+---
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -38,6 +47,12 @@ spec:
       enableServiceLinks: false # they would set variables that begin with MUSTER_
       terminationGracePeriodSeconds: 635 # preStop, twice shutdown.timeout.ms, and 30 s; see docs/kubernetes.md
       securityContext: {runAsNonRoot: true, runAsUser: 10001, fsGroup: 10001, seccompProfile: {type: RuntimeDefault}}
+      topologySpreadConstraints: # only a preference, so that there may be more brokers than hosts
+        - maxSkew: 1
+          topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: {app: muster-broker}
       containers:
         - name: muster
           image: muster
