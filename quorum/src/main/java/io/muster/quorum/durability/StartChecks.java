@@ -22,6 +22,9 @@ import org.apache.ratis.protocol.RaftPeer;
  * Ratis itself would format an empty directory (and delete the snapshots beside it), read the term from a file without
  * a checksum, ignore an unreadable configuration, and truncate a log that ends early. A directory that is consistent
  * but old is detected by the other voters ({@code StartDecision}). Read-only. Stateless.
+ *
+ * <p>The file {@code raft-meta} must be readable, and must not be behind the log or the {@link CommittedMark}. The configuration must be intact,
+ * no file may be missing beside a snapshot, and the log must reach the mark. {@link StartRepairs} runs only once these checks pass.
  */
 public final class StartChecks {
     /** Names the voters. */

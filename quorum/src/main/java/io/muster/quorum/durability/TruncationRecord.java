@@ -8,7 +8,9 @@ import java.nio.file.Path;
 
 /**
  * The file {@code truncation}, which is written before a leader truncates the log. Other voters remember the furthest position that this one
- * has reported, and refuse a shorter log. So it keeps reporting that position until the replacing entries have passed it.
+ * has reported, and refuse a shorter log. So it keeps reporting that position until the replacing entries have passed it, provided that it
+ * still has the last entry that the truncation kept. A directory that was last used before 0.4.0 has no such record, so there a later term
+ * excuses a shorter log.
  *
  * @param from the furthest end of the log before any truncation
  * @param to the last entry that the latest truncation kept
