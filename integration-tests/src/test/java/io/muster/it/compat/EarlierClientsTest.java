@@ -40,7 +40,7 @@ class EarlierClientsTest {
                 clients.assertCurrent(nodes, running);
 
                 nodes.ask("brokers remove 6 --reason retired"); // it was never upgraded
-                nodes.ask("features finalize");
+                nodes.finalizeWithoutOldBrokers();
                 nodes.ask(CREATE_REPLICATED);
                 nodes.ask("resources alter orders --proof-of-death always");
                 clients.assertCurrent(nodes, running);

@@ -12,7 +12,9 @@ import io.muster.config.ports.ClusterLayout;
 import io.muster.config.ports.FreePorts;
 import io.muster.it.jvm.ClusterClient;
 import io.muster.it.jvm.JvmNode;
+import io.muster.metadata.record.LogCodec;
 import io.muster.metadata.storage.StorageDirectory;
+import io.muster.rpc.v1.DescribeFeaturesRequest;
 import io.muster.rpc.v1.ResourceInfo;
 import io.muster.testkit.witness.WitnessWorkload;
 import java.io.IOException;
@@ -196,6 +198,20 @@ public final class Nodes extends ClusterClient implements AutoCloseable {
                 .map(each -> new Partition(
                         each.getResource(), Objects.requireNonNull(ids.get(each.getResource())), each.getPartition()))
                 .toList();
+    }
+
+    /** A fixture has brokers that never start again. They block a newer level until the controller has forgotten them. */
+    void finalizeWithoutOldBrokers() {
+        awaitThat(
+                "the brokers of the fixture are upgraded or forgotten",
+                () -> admin()
+                        .describeFeatures(DescribeFeaturesRequest.getDefaultInstance())
+                        .toCompletableFuture()
+                        .join()
+                        .getNodesList()
+                        .stream()
+                        .allMatch(node -> node.getMaxFormatLevel() == LogCodec.NEWEST_LEVEL));
+        ask("features finalize");
     }
 
     /** The JSON output of a cluster command that must succeed. */

@@ -149,7 +149,7 @@ class StoredDataTest {
                 assertThat(fixture.differences(dir.resolve("identity-" + id + ".json"), identity))
                         .isEmpty();
             }
-            nodes.ask("features finalize");
+            nodes.finalizeWithoutOldBrokers();
             assertThat(parse(nodes.ask("features describe")).get("formatLevel").getAsInt())
                     .isEqualTo(LogCodec.NEWEST_LEVEL);
         }
