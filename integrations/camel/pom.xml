@@ -12,8 +12,8 @@
   <description>Apache Camel's cluster service on Muster's elections.</description>
 
   <properties>
-    <inside.jar.phase>package</inside.jar.phase>
-    <camel.version>4.24.0</camel.version>
+    <api.jar.phase>package</api.jar.phase>
+    <api.sources>src/main/java</api.sources>
     <!-- the latest that resolves -->
     <camel-master.version>4.18.0</camel-master.version>
     <!-- the lowest supported version, as in the starter -->

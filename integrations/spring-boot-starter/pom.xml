@@ -12,7 +12,8 @@
   <description>Makes a Spring Boot application a member of a cluster.</description>
 
   <properties>
-    <inside.jar.phase>package</inside.jar.phase>
+    <api.jar.phase>package</api.jar.phase>
+    <api.sources>src/main/java</api.sources>
     <!-- the lowest supported version, as in testing/consumers/src/spring-boot -->
     <spring-boot.version>3.5.16</spring-boot.version>
     <!-- as in testing/consumers/src/spring-boot-4 -->

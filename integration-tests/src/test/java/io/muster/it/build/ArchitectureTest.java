@@ -185,7 +185,8 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule METERS_ARE_IN_METRICS = noClasses()
             .that()
-            .resideOutsideOfPackages("io.muster", "io.muster..metrics..", "io.muster.node..", "io.muster.voter..")
+            .resideOutsideOfPackages(
+                    "io.muster", "io.muster..metrics..", "io.muster.node..", "io.muster.spring", "io.muster.voter..")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.micrometer..");

@@ -14,16 +14,18 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** The public API is every public type in the packages listed here, unless its name begins with "Internal". */
+/** The public API is every public type in the packages listed here, unless it is named "Internal…" or is an auto-configuration. */
 public final class PublicApi {
     static final List<String> PACKAGES = List.of(
             "io.muster",
             "io.muster.agent",
+            "io.muster.camel",
             "io.muster.client",
             "io.muster.error",
             "io.muster.exit",
             "io.muster.members",
             "io.muster.routes",
+            "io.muster.spring",
             "io.muster.testkit",
             "io.muster.testkit.cluster");
 
@@ -41,7 +43,8 @@ public final class PublicApi {
                         .withImportOption(location -> location.matches(inPackages))
                         .importPackages(PACKAGES)
                         .stream()
-                        .filter(type -> isPublic(type) && !type.getSimpleName().startsWith("Internal"))
+                        .filter(type ->
+                                isPublic(type) && !type.getSimpleName().matches("Internal.*|.*AutoConfiguration"))
                         .forEach(type -> types.add(type.reflect()));
         types.sort(Comparator.comparing(Class::getName));
         assertThat(types).hasSizeGreaterThan(PACKAGES.size());

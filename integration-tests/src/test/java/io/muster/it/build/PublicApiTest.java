@@ -41,17 +41,18 @@ class PublicApiTest {
             ApiPrinter printer = new ApiPrinter(type);
             printer.print();
             printer.mentioned().stream()
-                    .filter(mentioned -> !isAllowed(mentioned))
+                    .filter(mentioned -> !isAllowed(mentioned, type))
                     .forEach(mentioned -> foreign.add(type.getName() + " mentions " + mentioned.getName()));
         }
         assertThat(foreign).isEmpty();
     }
 
-    private static boolean isAllowed(Class<?> type) {
+    private static boolean isAllowed(Class<?> type, Class<?> user) {
         String name = type.getPackageName(); // "java.lang" for int and void
         boolean isTheHostsRegistry = type.getName().equals("io.micrometer.core.instrument.MeterRegistry");
         return isTheHostsRegistry
                 || name.startsWith("java.")
+                || (name.startsWith("org.apache.camel") && user.getPackageName().equals("io.muster.camel"))
                 || PublicApi.PACKAGES.contains(name)
                 || PublicApi.MESSAGE_PACKAGES.contains(name);
     }

@@ -94,6 +94,7 @@ class ShippedFilesIT {
         Path api = Distribution.home().resolve("site/api");
         List<String> pages = Stream.concat(API.stream(), PublicApi.messages().stream())
                 .map(ShippedFilesIT::javadocPage)
+                .filter(page -> !page.matches("io/muster/(spring|camel)/.*")) // only in their own jars
                 .toList();
 
         assertThat(files(api, ".*(?<!class-use)/[A-Z][\\w.]*\\.html"))
@@ -107,9 +108,11 @@ class ShippedFilesIT {
     @CsvSource({
         "libraries/base, io/muster/error/.*",
         "client, io/muster/(error|client|routes)/.*",
-        "broker-agent, io/muster/(?!testkit/).*",
-        "voter, io/muster/(?!testkit/).*",
-        "testing/testkit, .*"
+        "broker-agent, io/muster/(?!(testkit|spring|camel)/).*",
+        "voter, io/muster/(?!(testkit|spring|camel)/).*",
+        "integrations/spring-boot-starter, io/muster/spring/.*",
+        "integrations/camel, io/muster/camel/.*",
+        "testing/testkit, io/muster/(?!(spring|camel)/).*"
     })
     void aJavadocJarHasTheApiOfItsArtifactAndItsDependencies(String module, String pages) throws IOException {
         String name = "muster-" + Path.of(module).getFileName();

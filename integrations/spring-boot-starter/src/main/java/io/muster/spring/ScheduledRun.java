@@ -21,8 +21,8 @@ import java.util.concurrent.Callable;
  *   <li>the method is asynchronous, reactive or suspending, or has only an initial delay;
  *   <li>it has several schedules, and one is not a cron expression;
  *   <li>its bean is not a singleton, or is declared with a type that lacks the method;
- *   <li>it is the application's only work, and is not visible during auto-configuration: its bean comes after {@link
- *       MusterAutoConfiguration}, or its {@code scheduler} needs a bean or a placeholder configurer;
+ *   <li>it is the application's only work, and is not visible during auto-configuration: its bean comes after
+ *       {@code MusterAutoConfiguration}, or its {@code scheduler} needs a bean or a placeholder configurer;
  *   <li>a {@code SchedulingConfigurer}, or a subclass of Spring's annotation processor, replaces its task;
  *   <li>the application defines its own {@code Muster} bean.
  * </ul>
