@@ -40,6 +40,7 @@
       <version>${flink.version}</version>
     </dependency>
     <!-- the version that Flink has -->
+    <!-- the version in Flink's distribution -->
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
