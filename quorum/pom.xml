@@ -22,10 +22,6 @@
     </dependency>
     <dependency>
       <groupId>io.muster</groupId>
-      <artifactId>muster-metadata-log</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.muster</groupId>
       <artifactId>muster-config</artifactId>
     </dependency>
     <dependency>
