@@ -155,7 +155,11 @@ final class LocalReplicas {
     void followEntries(long nowNs) {
         MetadataImage image = host.image();
         do {
-            List<Assignment> changes = reports.entries().follow(image).stream()
+            List<String> names = reports.entries().follow(image);
+            if (names.isEmpty()) { // as after almost every input
+                continue;
+            }
+            List<Assignment> changes = names.stream()
                     .flatMap(name ->
                             image.resource(name).flatMap(resource -> image.partition(resource.id(), 0)).stream())
                     .filter(state -> state.concerns(me))

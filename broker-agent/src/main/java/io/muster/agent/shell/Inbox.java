@@ -14,6 +14,8 @@ import io.muster.task.ComputeSlots;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Semaphore;
@@ -41,6 +43,8 @@ final class Inbox implements SessionClient.Events, FeedListener {
     private final Queue<Input> session = new ConcurrentLinkedQueue<>();
     private final Queue<Input> urgent = new ConcurrentLinkedQueue<>();
     private final Queue<Input> others = new ConcurrentLinkedQueue<>();
+    /** The ids of the calls whose return waits in {@link #others}. */
+    private final Set<Long> returnedCalls = ConcurrentHashMap.newKeySet();
     /** Has a permit if an input was added or the slot was granted since the reader last looked. */
     private final Semaphore news = new Semaphore(0);
 
@@ -224,8 +228,17 @@ final class Inbox implements SessionClient.Events, FeedListener {
         if (callback.kind() == CallbackKind.RELEASE || callback.kind() == CallbackKind.BEFORE_RELEASE) {
             addUrgent(returned);
         } else {
-            add(returned);
+            returnedCalls.add(callback.id());
+            add((core, nowNs) -> {
+                returnedCalls.remove(callback.id());
+                returned.to(core, nowNs);
+            });
         }
+    }
+
+    /** True while the return of the call waits for a slot, which can take longer than its timeout in an overloaded JVM. */
+    boolean hasReturned(Callback callback) {
+        return returnedCalls.contains(callback.id());
     }
 
     void ownershipChanged(OwnershipHandle ownership) {

@@ -71,6 +71,11 @@ record Outputs(
     }
 
     @Override
+    public boolean hasReturned(Callback callback) {
+        return inbox.hasReturned(callback);
+    }
+
+    @Override
     public boolean canDelayActions() {
         return true;
     }

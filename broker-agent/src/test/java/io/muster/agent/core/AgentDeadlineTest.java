@@ -87,6 +87,14 @@ class AgentDeadlineTest {
     }
 
     @Test
+    void aCallIsNotLateWhileItsReturnWaitsForTheAgent() {
+        rig.active().apply(rig.log.create("orders", StateKind.STATE_NONE, 1, ME, ME));
+        rig.returnAll();
+        rig.returnsOnTheirWay.add(rig.call());
+        assertThat(failuresDuring(60_000)).isEmpty();
+    }
+
+    @Test
     void aCallBehindHungOnesIsReported() {
         rig.active().apply(rig.log.create("orders", StateKind.STATE_NONE, 1, ME, ME));
         rig.returnAll();

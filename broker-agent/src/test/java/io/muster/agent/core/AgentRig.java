@@ -64,6 +64,8 @@ final class AgentRig implements AgentOutputs, AgentListener {
     /** Those of them that wait for a thread. */
     final List<Callback> queued = new ArrayList<>();
 
+    final List<Callback> returnsOnTheirWay = new ArrayList<>();
+
     final List<OwnershipHandle> changed = new ArrayList<>();
     final List<String> reopened = new ArrayList<>();
     final List<String> reloaded = new ArrayList<>();
@@ -176,6 +178,11 @@ final class AgentRig implements AgentOutputs, AgentListener {
     @Override
     public boolean isQueued(Callback callback) {
         return queued.contains(callback);
+    }
+
+    @Override
+    public boolean hasReturned(Callback callback) {
+        return returnsOnTheirWay.contains(callback);
     }
 
     @Override

@@ -3,9 +3,12 @@ package io.muster.agent.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.muster.agent.Partition;
+import io.muster.agent.core.port.Callback;
 import io.muster.task.ComputeSlots;
 import io.muster.task.Threads;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -34,6 +37,18 @@ class InboxTest {
 
         assertThat(inbox.take(0)).isNotNull().isNotSameAs(BULK);
         assertThat(inbox.poll()).isNull();
+    }
+
+    @Test
+    void aReturnThatWaitsForASlotIsKnown() {
+        Callback call = new Callback.PropertiesChanged(1, new Partition("orders", 1, 0), Map.of());
+        neighbourComputes();
+        assertThat(inbox.hasReturned(call)).isFalse();
+
+        inbox.callbackReturned(call, null);
+
+        assertThat(inbox.poll()).isNull();
+        assertThat(inbox.hasReturned(call)).isTrue();
     }
 
     @Test

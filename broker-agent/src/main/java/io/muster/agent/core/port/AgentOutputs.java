@@ -41,6 +41,11 @@ public interface AgentOutputs {
         return false;
     }
 
+    /** True if the call has returned, and the core has not been told yet. */
+    default boolean hasReturned(Callback callback) {
+        return false;
+    }
+
     /** True if the application's threads are not the core's, so that a guard may block while a hand-over is agreed. */
     default boolean canDelayActions() {
         return false;
