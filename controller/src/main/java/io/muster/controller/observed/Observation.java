@@ -100,7 +100,7 @@ public final class Observation implements Evidence {
 
     @Override
     public BrokerPace pace(int id) {
-        return broker(id).report().pace();
+        return source.report(image, id).map(BrokerReport::pace).orElse(BrokerPace.getDefaultInstance());
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.muster.metadata.image.broker.Broker;
 import io.muster.rpc.v1.RefusedBroker;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
@@ -212,14 +213,21 @@ public final class ObservedStatus {
         return grants;
     }
 
+    /** The report of the broker's registered process. */
+    Optional<BrokerReport> report(MetadataImage image, int id) {
+        BrokerReport report = grants == null ? null : reports.get(id);
+        return report == null
+                ? Optional.empty()
+                : image.broker(id)
+                        .filter(registered -> registered.epoch() == report.brokerEpoch())
+                        .map(_ -> report);
+    }
+
     ObservedBroker broker(MetadataImage image, int id, long nowNs) {
         Broker registered = image.broker(id).orElse(null);
-        BrokerReport report = reports.get(id);
-        boolean hasReported =
-                grants != null && report != null && registered != null && report.brokerEpoch() == registered.epoch();
-        if (report == null || !hasReported) {
-            report = BrokerReport.empty(-1, startNs);
-        }
+        Optional<BrokerReport> reported = report(image, id);
+        boolean hasReported = reported.isPresent();
+        BrokerReport report = reported.orElseGet(() -> BrokerReport.empty(-1, startNs));
         BrokerLiveness life = liveness.apply(id, nowNs);
         long silenceNs =
                 Math.min(nowNs - report.heardNs(), nowNs - life.skippedNs().orElse(report.heardNs()));
