@@ -29,6 +29,9 @@ final class Benchmark implements AutoCloseable {
     private static final int RUNS = 3;
     private static final int ZOOKEEPER_TICK_MS = 50;
     private static final long SETTLE_MS = 4_000;
+    private static final Duration WARM_UP = Duration.ofSeconds(45);
+    private static final Duration IDLE = Duration.ofSeconds(8);
+    private static final int NAMES_PER_NODE = 666;
 
     /** A process, and the first and the last number that it has printed since {@link #forget}. */
     private static final class Node {
@@ -91,6 +94,7 @@ final class Benchmark implements AutoCloseable {
         row("a route's gap after kill -9, against ZooKeeper, ms", onMuster[0], onZooKeeper[0]);
         row("a route's gap after SIGTERM, against ZooKeeper, ms", onMuster[1], onZooKeeper[1]);
         row("the failover of 100,000 keys, against 100, ms", keyFailovers(100_000), keyFailovers(100));
+        names();
     }
 
     /** The arguments of three voters that have a new cluster. */
@@ -158,6 +162,38 @@ final class Benchmark implements AutoCloseable {
         double tookMs = (System.nanoTime() - beganNs) / 1e6;
         start(victim);
         return tookMs;
+    }
+
+    /** Two clusters idle side by side, so that the host's speed is the same for both. */
+    private static void names() throws Exception {
+        try (Benchmark with = new Benchmark(members("names", "" + NAMES_PER_NODE))) {
+            with.awaitNames(NAMES_PER_NODE);
+            try (Benchmark without = new Benchmark(members("names", "0"))) {
+                without.awaitNames(0);
+                Thread.sleep(WARM_UP);
+                double[][] percent = new double[2][RUNS];
+                for (int n = 0; n < RUNS; n++) {
+                    long withMs = with.cpuMs();
+                    long withoutMs = without.cpuMs();
+                    Thread.sleep(IDLE);
+                    percent[0][n] = 100.0 * (with.cpuMs() - withMs) / IDLE.toMillis();
+                    percent[1][n] = 100.0 * (without.cpuMs() - withoutMs) / IDLE.toMillis();
+                }
+                Arrays.stream(percent).forEach(Arrays::sort);
+                row("three idle nodes with 1,998 dormant names, against none, % of one core", percent[0], percent[1]);
+            }
+        }
+    }
+
+    private void awaitNames(int names) {
+        until(() -> nodes.values().stream().allMatch(node -> node.last == names));
+    }
+
+    private long cpuMs() {
+        return nodes.values().stream()
+                .mapToLong(node ->
+                        node.process.info().totalCpuDuration().orElseThrow().toMillis())
+                .sum();
     }
 
     private void start(int id) throws IOException {

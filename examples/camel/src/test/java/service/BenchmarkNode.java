@@ -1,5 +1,6 @@
 package service;
 
+import io.muster.Candidacy;
 import io.muster.KeyedWorkload;
 import io.muster.Muster;
 import io.muster.Workloads;
@@ -8,6 +9,7 @@ import io.muster.camel.MusterClusterService;
 import io.muster.client.ResourceSpec;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
@@ -19,6 +21,10 @@ import org.apache.camel.impl.DefaultCamelContext;
 
 /** One process of {@link Benchmark}. Its arguments are the work and its parameter. It prints lines that begin with "= ". */
 final class BenchmarkNode {
+    private static final int NAMES_AT_ONCE = 100;
+    /** A member may enter 600 elections a minute. */
+    private static final long BATCH_MS = 11_000;
+
     private BenchmarkNode() {}
 
     public static void main(String[] args) throws Exception {
@@ -30,6 +36,7 @@ final class BenchmarkNode {
                 route(new MusterClusterService(muster), muster);
             }
             case "keys" -> keys(Muster.builder(Path.of(args[1])), Integer.parseInt(args[2]));
+            case "names" -> names(Muster.builder(Path.of(args[1])).join(), Integer.parseInt(args[2]));
             default -> throw new IllegalArgumentException(args[0]);
         }
         Thread.currentThread().join();
@@ -77,6 +84,24 @@ final class BenchmarkNode {
             stepped.keySet().removeIf(ownership -> !ownership.isValid());
             say(stepped.values().stream().mapToInt(Map::size).sum());
             Thread.sleep(10);
+        }
+    }
+
+    /** Wins and leaves that many elections, and prints how many it has left. */
+    private static void names(Muster muster, int count) throws InterruptedException {
+        say(0);
+        for (int done = 0; done < count; ) {
+            long nextMs = System.currentTimeMillis() + BATCH_MS;
+            List<Candidacy> batch = IntStream.range(done, Math.min(done + NAMES_AT_ONCE, count))
+                    .mapToObj(n -> muster.enter("tenant-" + muster.nodeId() + "-" + n))
+                    .toList();
+            for (Candidacy name : batch) {
+                name.awaitOwnership(Duration.ofMinutes(2)).orElseThrow();
+            }
+            batch.forEach(Candidacy::close);
+            done += batch.size();
+            say(done);
+            Thread.sleep(Math.max(0, nextMs - System.currentTimeMillis()));
         }
     }
 
