@@ -28,6 +28,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
@@ -80,6 +81,33 @@ class CheckpointClusterTest {
 
     private static void save(Ownership ownership, String value) {
         assertThat(ownership.saveCheckpoint(value.getBytes(UTF_8))).succeedsWithin(TIMEOUT);
+    }
+
+    /** The long election timeout keeps the controller in office after it has lost its majority. */
+    @Test
+    @Tag("applications-4")
+    void aControllerWithoutAMajorityListsOnlyWhatItMarksAsStale() throws Exception {
+        Map<String, String> slow = Map.of("quorum.election.timeout.ms", "8000", "broker.session.timeout.ms", "20000");
+        try (Nodes cluster = Nodes.prepare(dir, 3, 0, id -> owners, slow).startAll()) {
+            cluster.create("orders", 1, 1);
+            save(owners.of(0), "cursor-41");
+            int controller = cluster.controllerId();
+            try (MusterAdmin admin = cluster.node(controller).admin()) {
+                Callable<Boolean> isStale = () -> admin.listCheckpoints(ListCheckpointsRequest.getDefaultInstance())
+                        .toCompletableFuture()
+                        .get()
+                        .getStale();
+                assertThat(isStale.call()).isFalse();
+
+                cluster.nodes().stream().filter(node -> node.id() != controller).forEach(JvmNode::kill);
+                await().atMost(TIMEOUT).until(isStale);
+                Cli strict = cluster.run("checkpoints", "list", "--values", "--timeout", "1s");
+
+                assertThat(strict.code()).as(strict.all()).isNotZero();
+                assertThat(strict.out()).doesNotContain("cursor-41");
+                assertThat(isStale.call()).as("it still answers").isTrue();
+            }
+        }
     }
 
     @Test
