@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** Starts and cancels the calls into the application, and tracks those in progress. Not thread-safe. */
@@ -47,12 +48,18 @@ final class ReplicaCalls {
                 new Callback.BeforeRelease(id, ownershipOf(replica), ownerships.timeLeft(replica, nowNs));
             case RELEASE -> new Callback.Release(id, ownershipOf(replica), ownerships.timeLeft(replica, nowNs));
             case DROP -> new Callback.Drop(id, partition, new DropPermit(lease));
-            case REPLICAS_CHANGED -> new Callback.ReplicasChanged(id, partition, replicated.viewOf(replica));
-            case PROPERTIES_CHANGED -> new Callback.PropertiesChanged(id, partition, properties);
+            case REPLICAS_CHANGED ->
+                new Callback.ReplicasChanged(id, partition, epochOf(replica), replicated.viewOf(replica));
+            case PROPERTIES_CHANGED -> new Callback.PropertiesChanged(id, partition, epochOf(replica), properties);
         };
         replica.begin(call);
         running.put(id, replica);
         outputs.run(call);
+    }
+
+    private static OptionalLong epochOf(LocalReplica replica) {
+        Ownership ownership = replica.ownership();
+        return ownership == null ? OptionalLong.empty() : OptionalLong.of(ownership.epoch());
     }
 
     private static Ownership ownershipOf(LocalReplica replica) {

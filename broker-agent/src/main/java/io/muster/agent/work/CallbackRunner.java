@@ -177,11 +177,7 @@ public final class CallbackRunner implements AutoCloseable {
         CompletableFuture<@Nullable Throwable> outcome;
         try (LogFields fields = new LogFields()
                 .with("partition", callback.partition())
-                .with(
-                        "epoch",
-                        callback instanceof Callback.OfOwnership owned
-                                ? owned.ownership().epoch()
-                                : "")) {
+                .with("epoch", callback.epoch().isPresent() ? callback.epoch().getAsLong() : "")) {
             int mark = callback instanceof Callback.Lead lead ? marks.begins(lead.ownership()) : LeadMarks.NONE;
             outcome = application.call(callback.after(Duration.ofNanos(waitedNs)));
             marks.ended(mark);

@@ -27,6 +27,9 @@ class AgentPropertiesTest {
         set("a");
         rig.returns(rig.call(), null); // the view
         assertThat(rig.call(Callback.PropertiesChanged.class).properties()).isEqualTo(Map.of("url", "a"));
+        assertThat(rig.call().epoch().isPresent())
+                .as("the log has a leader's epoch")
+                .isEqualTo(leader == ME);
         set("b");
         set("c");
         assertThat(rig.callKinds()).containsExactly(PROPERTIES_CHANGED);

@@ -28,6 +28,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -204,11 +205,12 @@ class CallbackRunnerTest {
                 new Callback.ReplicasChanged(
                         id,
                         partition,
+                        OptionalLong.empty(),
                         new ViewDelivery(
                                 new ReplicaView(partition, new Follower(1, 1, 1, 1), null, List.of(), 1),
                                 false,
                                 false));
-            case PROPERTIES_CHANGED -> new Callback.PropertiesChanged(id, partition, Map.of());
+            case PROPERTIES_CHANGED -> new Callback.PropertiesChanged(id, partition, OptionalLong.empty(), Map.of());
         };
         runner.run(callback);
         return callback;
@@ -436,7 +438,7 @@ class CallbackRunnerTest {
         List<String> made = new ArrayList<>();
         Lane lane = new Lane(1, 1, clock::get, threads, (callback, waitedNs) -> made.add(callback.toString()));
         Partition partition = new Partition("orders", 1, 0);
-        lane.add(new Callback.PropertiesChanged(1, partition, Map.of()));
+        lane.add(new Callback.PropertiesChanged(1, partition, OptionalLong.empty(), Map.of()));
         assertThat(lane.waiting()).isEqualTo(1);
         none[0] = false;
         lane.pump();

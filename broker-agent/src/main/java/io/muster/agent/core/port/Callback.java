@@ -5,6 +5,7 @@ import io.muster.agent.Partition;
 import io.muster.agent.core.readyset.ViewDelivery;
 import java.time.Duration;
 import java.util.Map;
+import java.util.OptionalLong;
 
 /** One call into the application, requested by the core. For one partition there is at most one at a time. */
 public sealed interface Callback {
@@ -12,6 +13,11 @@ public sealed interface Callback {
     long id();
 
     Partition partition();
+
+    /** That of the ownership under which the call is made. */
+    default OptionalLong epoch() {
+        return OptionalLong.empty();
+    }
 
     default CallbackKind kind() {
         return switch (this) {
@@ -48,6 +54,11 @@ public sealed interface Callback {
         default Partition partition() {
             return ownership().partition();
         }
+
+        @Override
+        default OptionalLong epoch() {
+            return OptionalLong.of(ownership().epoch());
+        }
     }
 
     record Prepare(long id, PreparationHandle preparation) implements Callback {
@@ -67,8 +78,9 @@ public sealed interface Callback {
 
     record Drop(long id, Partition partition, DropPermit permit) implements Callback {}
 
-    record ReplicasChanged(long id, Partition partition, ViewDelivery view) implements Callback {}
+    record ReplicasChanged(long id, Partition partition, OptionalLong epoch, ViewDelivery view) implements Callback {}
 
     /** @param properties those of the resource */
-    record PropertiesChanged(long id, Partition partition, Map<String, String> properties) implements Callback {}
+    record PropertiesChanged(long id, Partition partition, OptionalLong epoch, Map<String, String> properties)
+            implements Callback {}
 }
