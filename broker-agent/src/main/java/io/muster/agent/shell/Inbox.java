@@ -237,8 +237,8 @@ final class Inbox implements SessionClient.Events, FeedListener {
     }
 
     /** True while the return of the call waits for a slot, which can take longer than its timeout in an overloaded JVM. */
-    boolean hasReturned(Callback callback) {
-        return returnedCalls.contains(callback.id());
+    boolean hasReturned(long callbackId) {
+        return returnedCalls.contains(callbackId);
     }
 
     void ownershipChanged(OwnershipHandle ownership) {

@@ -71,8 +71,8 @@ record Outputs(
     }
 
     @Override
-    public boolean hasReturned(Callback callback) {
-        return inbox.hasReturned(callback);
+    public boolean hasReturned(long callbackId) {
+        return inbox.hasReturned(callbackId);
     }
 
     @Override

@@ -165,6 +165,11 @@ class AgentDeadlineTest {
         rig.returnAll();
         rig.apply(rig.log.create("orders", StateKind.STATE_NONE, 1, ME, ME, 2));
 
+        rig.returnsOnTheirWay.add(rig.call());
+        assertThat(failuresDuring(60_000))
+                .as("while its return waits for the agent")
+                .isEmpty();
+        rig.returnsOnTheirWay.clear();
         assertReportedAfter(30_000, "drop has not returned", false);
         assertServedOnceItReturns();
     }

@@ -181,8 +181,8 @@ final class AgentRig implements AgentOutputs, AgentListener {
     }
 
     @Override
-    public boolean hasReturned(Callback callback) {
-        return returnsOnTheirWay.contains(callback);
+    public boolean hasReturned(long callbackId) {
+        return returnsOnTheirWay.stream().anyMatch(call -> call.id() == callbackId);
     }
 
     @Override

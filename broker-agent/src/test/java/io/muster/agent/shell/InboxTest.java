@@ -5,10 +5,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.muster.agent.Partition;
 import io.muster.agent.core.port.Callback;
+import io.muster.agent.core.port.PreparationHandle;
 import io.muster.task.ComputeSlots;
 import io.muster.task.Threads;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -40,15 +43,20 @@ class InboxTest {
     }
 
     @Test
-    void aReturnThatWaitsForASlotIsKnown() {
-        Callback call = new Callback.PropertiesChanged(1, new Partition("orders", 1, 0), Map.of());
+    @SuppressWarnings("NullAway") // the core is not used
+    void aReturnIsKnownOnlyWhileItWaitsForASlot() {
+        PreparationHandle preparation = new PreparationHandle(new Partition("orders", 1, 0), Map.of(), _ -> {});
+        preparation.cancelActionsEndWith(new CompletableFuture<>()); // they hang, so the core is not told
         neighbourComputes();
-        assertThat(inbox.hasReturned(call)).isFalse();
+        assertThat(inbox.hasReturned(1)).isFalse();
 
-        inbox.callbackReturned(call, null);
-
+        inbox.callbackReturned(new Callback.Prepare(1, preparation), null);
         assertThat(inbox.poll()).isNull();
-        assertThat(inbox.hasReturned(call)).isTrue();
+        assertThat(inbox.hasReturned(1)).isTrue();
+
+        neighbour.turnEnds();
+        Objects.requireNonNull(inbox.poll()).to(null, 0);
+        assertThat(inbox.hasReturned(1)).isFalse();
     }
 
     @Test

@@ -42,7 +42,7 @@ public interface AgentOutputs {
     }
 
     /** True if the call has returned, and the core has not been told yet. */
-    default boolean hasReturned(Callback callback) {
+    default boolean hasReturned(long callbackId) {
         return false;
     }
 
