@@ -349,6 +349,10 @@ class FindingsTest {
         assertThat(Findings.judge(report.clone(), failure, NOW_MS).getHealth()).isEqualTo(Finding.Severity.HEALTHY);
         assertThat(firstSentence()).startsWith("Node 4 cannot be reached from here");
 
+        StatusReport outdated = Findings.judge(report.clone().setPending("The controller is slow."), failure, NOW_MS);
+        assertThat(outdated.getFindings(0).getSentence()).isEqualTo("Node 4 cannot be reached from here.");
+        assertThat(outdated.getHealth()).isEqualTo(Finding.Severity.WARNING);
+
         broker.setLastContactMs(1_100);
         assertThat(firstSentence()).as("it may have just died").isEqualTo("Node 4 did not respond.");
         broker.setLastContactMs(100).setAddress(AddressState.ADDRESS_REFUSED);

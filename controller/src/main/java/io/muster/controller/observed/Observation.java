@@ -33,7 +33,7 @@ import org.roaringbitmap.RoaringBitmap;
 
 /**
  * The committed image together with the brokers' reports. It defines <em>served</em>, <em>under-replicated</em> and <em>up</em> for every
- * reply, metric and check. It is cheap to create, and reads each broker's report once, on first use. Thread-safe.
+ * reply, metric and check. It is cheap to create, and reads each broker's state once, on first use; only {@link #pace} is read each time. Thread-safe.
  */
 public final class Observation implements Evidence {
     private static final long VITALS_EXPIRY_NS = 60_000_000_000L;

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * many. In an outage that is not the partitions' fault (everything is killed while it starts) many fail
  * alike and nothing is parked. Not thread-safe; lives for one decision.
  *
- * <p>A partition that alone has twice the required strikes is parked, however many others once failed with it.
+ * <p>A partition that alone has twice the required strikes is parked, within the limit, however many others once failed with it.
  */
 public final class Suspicions {
     /** How long an owner has to say that it leads well, once it must: a heartbeat that gets lost is said again within it. */
