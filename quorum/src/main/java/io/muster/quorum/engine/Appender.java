@@ -55,8 +55,8 @@ final class Appender implements Runnable {
     /**
      * @param division accepts requests on the calling thread, in order; this saves a thread switch compared with the
      * server's own API
+     * @param hasFiles asked before each entry: if it began a segment, Ratis would close the division on a missing file
      */
-    /** @param hasFiles asked before each entry: if it began a segment, Ratis would close the division on a missing file */
     Appender(RaftServer.Division division, CreationSeries series, BooleanSupplier hasFiles) {
         this.hasFiles = hasFiles;
         this.self = division.getMemberId().getPeerId();
