@@ -74,6 +74,9 @@ public final class Agent implements AutoCloseable {
 
     /** How long inputs are processed before the core sends, nanoseconds: a flood of inputs must not delay a heartbeat. */
     private static final long TURN_NS = 10_000_000L;
+
+    /** The same after a wait for the slot. In a busy JVM, the thread hardly runs within {@link #TURN_NS}, and would queue again for each input. */
+    private static final long QUEUED_TURN_NS = 20 * TURN_NS;
     /** The longest sleep, so that a hanging health check and an expired compute slot are noticed; nanoseconds. */
     private static final long LONGEST_SLEEP_NS = 1_000_000_000L;
     /** Time for a step that waits for nobody; nanoseconds. */
@@ -326,10 +329,11 @@ public final class Agent implements AutoCloseable {
         timer.turnBegins();
         CLOCK.logSuspensions();
         long beganNs = System.nanoTime();
+        long lengthNs = inbox.hasQueued() ? QUEUED_TURN_NS : TURN_NS;
         input = input == null ? inbox.poll() : input; // what has arrived during the wait
         while (input != null) {
             input.to(core, CLOCK.getAsLong());
-            input = System.nanoTime() - beganNs < TURN_NS || inbox.hasSessionInput() ? inbox.poll() : null;
+            input = System.nanoTime() - beganNs < lengthNs || inbox.hasSessionInput() ? inbox.poll() : null;
         }
         long nowNs = CLOCK.getAsLong();
         core.health(health.unhealthyReason(), nowNs);

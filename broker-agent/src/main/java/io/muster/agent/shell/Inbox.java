@@ -11,11 +11,12 @@ import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.rpc.v1.SessionDown;
 import io.muster.task.ComputeSlots;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.SequencedMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Semaphore;
@@ -35,6 +36,9 @@ final class Inbox implements SessionClient.Events, FeedListener {
     /** Most steps of the feed that wait. */
     private static final int MAX_FEED_STEPS = 64;
 
+    /** Most returns of calls in one input. */
+    static final int RETURNS_AT_ONCE = 256;
+
     /** One input of the core, with the time at which it is given. */
     interface Input {
         void to(AgentCore core, long nowNs);
@@ -43,14 +47,17 @@ final class Inbox implements SessionClient.Events, FeedListener {
     private final Queue<Input> session = new ConcurrentLinkedQueue<>();
     private final Queue<Input> urgent = new ConcurrentLinkedQueue<>();
     private final Queue<Input> others = new ConcurrentLinkedQueue<>();
-    /** The ids of the calls whose return waits in {@link #others}. */
-    private final Set<Long> returnedCalls = ConcurrentHashMap.newKeySet();
+    /** The returns that wait, by the id of their call. Unless it is empty, {@link #others} has one input for them all. Guarded by itself. */
+    private final SequencedMap<Long, Input> returns = new LinkedHashMap<>();
     /** Has a permit if an input was added or the slot was granted since the reader last looked. */
     private final Semaphore news = new Semaphore(0);
 
     private final ComputeSlots.Slot slot;
     /** The reader has taken bulk work in this turn. */
     private boolean usesSlot;
+
+    /** The slot was not free when the reader asked for it. */
+    private boolean hasQueued;
 
     private final Semaphore feedRoom = new Semaphore(MAX_FEED_STEPS);
     private volatile boolean hurries;
@@ -119,8 +126,16 @@ final class Inbox implements SessionClient.Events, FeedListener {
 
     /** True if this turn may do bulk work. Otherwise it requests the slot if such work is waiting. */
     boolean mayCompute() {
-        usesSlot = usesSlot || (!others.isEmpty() && (slot.tryAcquire() || hurries));
+        if (!usesSlot && !others.isEmpty()) {
+            usesSlot = slot.tryAcquire() || hurries;
+            hasQueued |= !usesSlot;
+        }
         return usesSlot;
+    }
+
+    /** True if this turn has the slot, and had to wait for it. */
+    boolean hasQueued() {
+        return usesSlot && hasQueued;
     }
 
     /** From now on bulk work does not wait for a slot: the agent is closing, and has a deadline. */
@@ -133,6 +148,7 @@ final class Inbox implements SessionClient.Events, FeedListener {
     void turnEnds() {
         if (usesSlot) {
             usesSlot = false;
+            hasQueued = false;
             slot.release();
         }
     }
@@ -228,17 +244,37 @@ final class Inbox implements SessionClient.Events, FeedListener {
         if (callback.kind() == CallbackKind.RELEASE || callback.kind() == CallbackKind.BEFORE_RELEASE) {
             addUrgent(returned);
         } else {
-            returnedCalls.add(callback.id());
-            add((core, nowNs) -> {
-                returnedCalls.remove(callback.id());
-                returned.to(core, nowNs);
-            });
+            synchronized (returns) {
+                if (returns.isEmpty()) {
+                    add(this::takeReturns);
+                }
+                returns.put(callback.id(), returned);
+            }
         }
+    }
+
+    /**
+     * The rest goes to the end of the queue. So the feed never waits behind more than one slice, and the broker does not look stuck to the
+     * controller although a busy JVM gives it few turns.
+     */
+    private void takeReturns(AgentCore core, long nowNs) {
+        List<Input> slice = new ArrayList<>();
+        synchronized (returns) {
+            while (slice.size() < RETURNS_AT_ONCE && !returns.isEmpty()) {
+                slice.add(returns.pollFirstEntry().getValue());
+            }
+            if (!returns.isEmpty()) {
+                add(this::takeReturns);
+            }
+        }
+        slice.forEach(returned -> returned.to(core, nowNs));
     }
 
     /** True while the return of the call waits for a slot, which can take longer than its timeout in an overloaded JVM. */
     boolean hasReturned(long callbackId) {
-        return returnedCalls.contains(callbackId);
+        synchronized (returns) {
+            return returns.containsKey(callbackId);
+        }
     }
 
     void ownershipChanged(OwnershipHandle ownership) {

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class InboxTest {
@@ -57,6 +58,45 @@ class InboxTest {
         neighbour.turnEnds();
         Objects.requireNonNull(inbox.poll()).to(null, 0);
         assertThat(inbox.hasReturned(1)).isFalse();
+    }
+
+    @Test
+    @SuppressWarnings("NullAway") // the core is not used
+    void otherWorkWaitsBehindOneSliceOfReturnsAtMost() {
+        PreparationHandle preparation = new PreparationHandle(new Partition("orders", 1, 0), Map.of(), _ -> {});
+        preparation.cancelActionsEndWith(new CompletableFuture<>());
+        int calls = 2 * Inbox.RETURNS_AT_ONCE;
+        LongStream.range(0, calls).forEach(id -> inbox.callbackReturned(new Callback.Prepare(id, preparation), null));
+        inbox.add(BULK);
+
+        Objects.requireNonNull(inbox.poll()).to(null, 0);
+        assertThat(LongStream.range(0, calls).filter(inbox::hasReturned))
+                .hasSize(Inbox.RETURNS_AT_ONCE)
+                .startsWith((long) Inbox.RETURNS_AT_ONCE);
+        assertThat(inbox.poll()).isSameAs(BULK);
+
+        Objects.requireNonNull(inbox.poll()).to(null, 0);
+        assertThat(LongStream.range(0, calls).filter(inbox::hasReturned)).isEmpty();
+        assertThat(inbox.poll()).isNull();
+    }
+
+    @Test
+    void onlyTheTurnAfterAWaitCountsAsQueued() {
+        neighbourComputes();
+        assertThat(neighbour.hasQueued()).isFalse();
+        inbox.add(BULK);
+        assertThat(inbox.poll()).isNull();
+        assertThat(inbox.hasQueued()).isFalse();
+        inbox.turnEnds();
+
+        neighbour.turnEnds();
+        assertThat(inbox.poll()).isSameAs(BULK);
+        assertThat(inbox.hasQueued()).isTrue();
+
+        inbox.turnEnds();
+        inbox.add(BULK);
+        assertThat(inbox.poll()).isSameAs(BULK);
+        assertThat(inbox.hasQueued()).isFalse();
     }
 
     @Test

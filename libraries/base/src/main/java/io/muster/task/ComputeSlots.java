@@ -17,14 +17,14 @@ import java.util.function.LongSupplier;
 public final class ComputeSlots {
     static final Duration EXPIRY = Duration.ofSeconds(1);
 
-    private static final int SLOTS_MIN = 2;
+    private static final int PROCESSORS_MIN = 2;
 
-    /** Shared by all members of this JVM. */
-    public static final ComputeSlots SHARED =
-            new ComputeSlots(Math.max(SLOTS_MIN, Runtime.getRuntime().availableProcessors()), System::nanoTime);
+    /** Shared by all members of this JVM. There are two for each processor, because the holders compete with the I/O threads. */
+    public static final ComputeSlots SHARED = new ComputeSlots(
+            2 * Math.max(PROCESSORS_MIN, Runtime.getRuntime().availableProcessors()), System::nanoTime);
 
     /** For the turns of agents that have no slot of {@link #SHARED}. */
-    public static final ComputeSlots TURNS = new ComputeSlots(2 * SHARED.slots, System::nanoTime);
+    public static final ComputeSlots TURNS = new ComputeSlots(SHARED.slots, System::nanoTime);
 
     private final int slots;
     private final LongSupplier clock;
