@@ -7,6 +7,7 @@ import io.grpc.stub.StreamObserver;
 import io.muster.cli.cert.TestCertificates;
 import io.muster.client.transport.Channels;
 import io.muster.client.transport.EventLoops;
+import io.muster.client.transport.HeapBuffers;
 import io.muster.config.SecurityMode;
 import io.muster.node.rpc.Negotiators;
 import io.muster.node.rpc.RpcServer;
@@ -15,6 +16,8 @@ import io.muster.rpc.v1.PromiseReport;
 import io.muster.rpc.v1.PromiseReportRequest;
 import io.muster.security.Identity;
 import io.muster.security.TransportSecurity;
+import io.muster.shaded.io.netty.buffer.ByteBufAllocator;
+import io.muster.shaded.io.netty.buffer.PooledByteBufAllocator;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -22,12 +25,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** In the module of {@code muster cert}, which issues the certificates. */
 class LeaseLoopTest {
+    private static final int CALLS = 200;
+
     private static final class NamesItsThread extends LeaseServiceGrpc.LeaseServiceImplBase {
         @Override
         public void reportPromises(PromiseReportRequest request, StreamObserver<PromiseReport> reply) {
@@ -67,12 +73,26 @@ class LeaseLoopTest {
 
                 serving.group().forEach(loop -> loop.execute(unblocked::join));
                 assertThat(threadOf(leases)).startsWith("muster-lease-rpc-");
+
+                long before = lockedAllocations(HeapBuffers.ALLOCATOR) + lockedAllocations(HeapBuffers.FOR_LEASES);
+                IntStream.range(0, CALLS).forEach(_ -> threadOf(leases));
+                assertThat(lockedAllocations(HeapBuffers.ALLOCATOR) + lockedAllocations(HeapBuffers.FOR_LEASES))
+                        .as("allocations that take an arena's lock")
+                        .isLessThan(before + CALLS);
             } finally {
                 unblocked.complete(true);
                 other.shutdownNow();
                 leases.shutdownNow();
             }
         }
+    }
+
+    private static long lockedAllocations(ByteBufAllocator allocator) {
+        return ((PooledByteBufAllocator) allocator)
+                .metric()
+                .directArenas()
+                .getFirst()
+                .numAllocations();
     }
 
     private static String threadOf(ManagedChannel channel) {

@@ -1,6 +1,7 @@
 package io.muster.node.rpc;
 
 import io.muster.client.transport.EventLoops;
+import io.muster.client.transport.HeapBuffers;
 import io.muster.client.transport.ScaledLoops;
 import io.muster.shaded.io.grpc.netty.ProtocolNegotiationEvent;
 import io.muster.shaded.io.netty.buffer.ByteBuf;
@@ -78,6 +79,7 @@ final class LeaseLane extends ByteToMessageDecoder {
     /** Netty closes a connection that it cannot register. */
     private void move(ChannelHandlerContext ctx) {
         isMoving = true;
+        ctx.channel().config().setAllocator(HeapBuffers.FOR_LEASES);
         ScaledLoops.Loop loop = leaseLoops.next();
         loop.count(ctx.channel())
                 .deregister()

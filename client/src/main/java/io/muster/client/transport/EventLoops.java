@@ -7,6 +7,7 @@ import io.muster.security.Identity;
 import io.muster.shaded.io.grpc.netty.InternalNettyChannelBuilder;
 import io.muster.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.muster.shaded.io.netty.channel.Channel;
+import io.muster.shaded.io.netty.channel.ChannelOption;
 import io.muster.shaded.io.netty.channel.EventLoopGroup;
 import io.muster.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.muster.shaded.io.netty.channel.ServerChannel;
@@ -39,6 +40,10 @@ public final class EventLoops implements AutoCloseable {
 
     private static final boolean EPOLL = NativeTransport.isAvailable();
     private static final int SHARED_THREADS = 2;
+    private static final int CONNECTIONS_PER_LOOP = 100;
+
+    /** A voter's lease loops also compete with its controller, which is busiest after a failover, when every answer is needed. */
+    private static final int BROKERS_PER_LEASE_LOOP = 50;
 
     /** Time for the last messages of closed channels, such as a broker's farewell. */
     private static final long LINGER_MS = 1_000;
@@ -63,12 +68,12 @@ public final class EventLoops implements AutoCloseable {
 
         int users;
 
-        Group(int threads, String prefix, String leasePrefix) {
+        Group(int threads, String prefix, String leasePrefix, int leasesPerLoop) {
             Supplier<String> names = numbered(prefix);
             Supplier<String> leaseNames = numbered(leasePrefix);
             this.loops = loops(threads, names);
-            this.outgoing = new ScaledLoops(loops, () -> loops(1, names));
-            this.leaseLoops = new ScaledLoops(loops(1, leaseNames), () -> loops(1, leaseNames));
+            this.outgoing = new ScaledLoops(CONNECTIONS_PER_LOOP, loops, () -> loops(1, names));
+            this.leaseLoops = new ScaledLoops(leasesPerLoop, loops(1, leaseNames), () -> loops(1, leaseNames));
         }
 
         private static Supplier<String> numbered(String prefix) {
@@ -99,14 +104,15 @@ public final class EventLoops implements AutoCloseable {
     /** The loops that all members of this JVM share. */
     public static synchronized EventLoops shared() {
         if (shared == null || !shared.isWhole()) {
-            shared = new Group(SHARED_THREADS, "muster-io-", "muster-lease-io-");
+            shared = new Group(SHARED_THREADS, "muster-io-", "muster-lease-io-", CONNECTIONS_PER_LOOP);
         }
         return new EventLoops(shared);
     }
 
     /** Loops for a listener that serves a whole cluster, one for each of {@link SharedThreads#PROCESSORS}, and others for its leases. */
     public static synchronized EventLoops dedicated() {
-        return new EventLoops(new Group(SharedThreads.PROCESSORS, "muster-rpc-io-", "muster-lease-rpc-"));
+        return new EventLoops(
+                new Group(SharedThreads.PROCESSORS, "muster-rpc-io-", "muster-lease-rpc-", BROKERS_PER_LEASE_LOOP));
     }
 
     /** The loops; valid until this is closed. */
@@ -149,6 +155,9 @@ public final class EventLoops implements AutoCloseable {
                     .offloadExecutor(SharedThreads.BLOCKING)
                     .flowControlWindow(
                             isForLeases ? LEASE_WINDOW_BYTES : NettyChannelBuilder.DEFAULT_FLOW_CONTROL_WINDOW);
+            if (isForLeases) {
+                netty.withOption(ChannelOption.ALLOCATOR, HeapBuffers.FOR_LEASES);
+            }
             // Otherwise gRPC searches the class path for OpenCensus each time that it builds a channel.
             InternalNettyChannelBuilder.setStatsEnabled(netty, false);
             InternalNettyChannelBuilder.setTracingEnabled(netty, false);

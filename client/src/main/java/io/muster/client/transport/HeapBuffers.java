@@ -17,8 +17,14 @@ import java.util.concurrent.Executor;
  * size of a message nor on the number of processors. Thread-safe.
  */
 public final class HeapBuffers {
-    /** For the connections of gRPC. */
+    /** For the connections of gRPC, except those of leases. */
     public static final ByteBufAllocator ALLOCATOR = new Allocator();
+
+    /**
+     * For the connections of leases. An arena has a lock, and on a busy host a preempted holder stops all loops that need it. So each loop
+     * keeps a few buffers, which are small here, and needs no lock.
+     */
+    public static final ByteBufAllocator FOR_LEASES = new Allocator(64 << 10, 8);
 
     /** For NIO connections whose peers may not read. What waits for them stays on the heap, and takes no lock that gRPC needs. */
     public static final ByteBufAllocator ONLY_HEAP = new OnlyHeap();
@@ -38,13 +44,25 @@ public final class HeapBuffers {
         return connection;
     }
 
-    /** Heap buffers are not pooled. All event loops share one arena of direct memory, which grows in chunks of 256 KiB. */
+    /** Heap buffers are not pooled. The event loops share one arena of direct memory, which grows in chunks. */
     static final class Allocator extends PooledByteBufAllocator {
         private static final int PAGE_BYTES = 8192;
-        private static final int CHUNK_ORDER = 5;
 
         Allocator() {
-            super(false, 0, 1, PAGE_BYTES, CHUNK_ORDER, 0, 0, false);
+            this(256 << 10, 0);
+        }
+
+        /** @param cachedBuffers of each small size, for each loop */
+        Allocator(int chunkBytes, int cachedBuffers) {
+            super(
+                    false,
+                    0,
+                    1,
+                    PAGE_BYTES,
+                    Integer.numberOfTrailingZeros(chunkBytes / PAGE_BYTES),
+                    cachedBuffers,
+                    0,
+                    false);
         }
 
         @Override

@@ -15,7 +15,6 @@ import java.util.stream.Stream;
  * such a share can serve. More loops would each wake for fewer messages. Thread-safe.
  */
 public final class ScaledLoops {
-    static final int CONNECTIONS_PER_LOOP = 100;
     private static final int LOOPS_MAX = 16;
 
     /** One of the loops. */
@@ -28,11 +27,13 @@ public final class ScaledLoops {
         }
     }
 
+    private final int connectionsPerLoop;
     private final Supplier<EventLoopGroup> newLoop;
     private final List<Loop> loops = new CopyOnWriteArrayList<>();
 
     /** @param newLoop makes a group of one further loop */
-    ScaledLoops(EventLoopGroup first, Supplier<EventLoopGroup> newLoop) {
+    ScaledLoops(int connectionsPerLoop, EventLoopGroup first, Supplier<EventLoopGroup> newLoop) {
+        this.connectionsPerLoop = connectionsPerLoop;
         this.newLoop = newLoop;
         first.forEach(loop -> loops.add(new Loop((EventLoop) loop, new AtomicInteger())));
     }
@@ -43,7 +44,7 @@ public final class ScaledLoops {
                 .min(Comparator.comparingInt(loop -> loop.connections().get()))
                 .orElseThrow();
         boolean mayAdd = loops.size() < LOOPS_MAX && !least.events().isShuttingDown();
-        return mayAdd && least.connections().get() >= CONNECTIONS_PER_LOOP ? add() : least;
+        return mayAdd && least.connections().get() >= connectionsPerLoop ? add() : least;
     }
 
     private Loop add() {
