@@ -215,17 +215,19 @@ public final class ObservedStatus {
 
     /** The report of the broker's registered process. */
     Optional<BrokerReport> report(MetadataImage image, int id) {
-        BrokerReport report = grants == null ? null : reports.get(id);
-        return report == null
+        return report(image.broker(id).orElse(null));
+    }
+
+    private Optional<BrokerReport> report(@Nullable Broker registered) {
+        return grants == null || registered == null
                 ? Optional.empty()
-                : image.broker(id)
-                        .filter(registered -> registered.epoch() == report.brokerEpoch())
-                        .map(_ -> report);
+                : Optional.ofNullable(reports.get(registered.id()))
+                        .filter(report -> report.brokerEpoch() == registered.epoch());
     }
 
     ObservedBroker broker(MetadataImage image, int id, long nowNs) {
         Broker registered = image.broker(id).orElse(null);
-        Optional<BrokerReport> reported = report(image, id);
+        Optional<BrokerReport> reported = report(registered);
         boolean hasReported = reported.isPresent();
         BrokerReport report = reported.orElseGet(() -> BrokerReport.empty(-1, startNs));
         BrokerLiveness life = liveness.apply(id, nowNs);

@@ -12,7 +12,7 @@ import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.CodeTags;
-import io.muster.metadata.image.resource.Reserved;
+import io.muster.metadata.image.broker.Singleton;
 import io.muster.metadata.image.resource.Resource;
 import io.muster.rpc.v1.AlterResourceRequest;
 import io.muster.rpc.v1.ChangeOptions;
@@ -86,11 +86,7 @@ public final class ResourceOrders {
         for (String job : SimSettings.JOBS) {
             if (image.resource(job).isEmpty()
                     && image.brokerStream().anyMatch(broker -> broker.carries(CodeTags.of(job)))) {
-                ask(
-                        request(job, 1, 1, StateKind.STATE_NONE, OwnershipMode.LEASED)
-                                .putAllRequiredTags(CodeTags.of(job))
-                                .putAllProperties(Reserved.OPTIONAL_PROPERTIES),
-                        false);
+                ask(Singleton.DECLARED.request(job).toBuilder(), false);
             }
         }
     }
