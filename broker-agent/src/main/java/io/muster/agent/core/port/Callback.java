@@ -33,13 +33,7 @@ public sealed interface Callback {
 
     /** This call as it is made after it has waited for a thread for so long. */
     default Callback after(Duration waited) {
-        return switch (this) {
-            case BeforeRelease(long id, Ownership ownership, Duration timeLeft) ->
-                new BeforeRelease(id, ownership, rest(timeLeft, waited));
-            case Release(long id, Ownership ownership, Duration timeLeft) ->
-                new Release(id, ownership, rest(timeLeft, waited));
-            default -> this;
-        };
+        return this;
     }
 
     private static Duration rest(Duration timeLeft, Duration waited) {
@@ -71,10 +65,20 @@ public sealed interface Callback {
     record Lead(long id, Ownership ownership) implements OfOwnership {}
 
     /** @param timeLeft how long the cluster waits for the call */
-    record BeforeRelease(long id, Ownership ownership, Duration timeLeft) implements OfOwnership {}
+    record BeforeRelease(long id, Ownership ownership, Duration timeLeft) implements OfOwnership {
+        @Override
+        public Callback after(Duration waited) {
+            return new BeforeRelease(id, ownership, rest(timeLeft, waited));
+        }
+    }
 
     /** @param timeLeft how long the cluster waits for the call; zero when the lease has expired */
-    record Release(long id, Ownership ownership, Duration timeLeft) implements OfOwnership {}
+    record Release(long id, Ownership ownership, Duration timeLeft) implements OfOwnership {
+        @Override
+        public Callback after(Duration waited) {
+            return new Release(id, ownership, rest(timeLeft, waited));
+        }
+    }
 
     record Drop(long id, Partition partition, DropPermit permit) implements Callback {}
 
