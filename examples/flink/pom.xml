@@ -9,7 +9,7 @@
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <muster.version>0.7.0-SNAPSHOT</muster.version>
-    <!-- The package ha implements interfaces that change between Flink's releases. -->
+    <!-- The latest whose dependencies resolve. The package ha implements interfaces that change between releases. -->
     <flink.version>2.3.0</flink.version>
   </properties>
 
@@ -39,7 +39,6 @@
       <artifactId>flink-connector-files</artifactId>
       <version>${flink.version}</version>
     </dependency>
-    <!-- the version that Flink has -->
     <!-- the version in Flink's distribution -->
     <dependency>
       <groupId>org.slf4j</groupId>
