@@ -40,7 +40,11 @@ public final class EventLoops implements AutoCloseable {
 
     private static final boolean EPOLL = NativeTransport.isAvailable();
     private static final int SHARED_THREADS = 2;
-    private static final int CONNECTIONS_PER_LOOP = 100;
+
+    /** Many, because these loops all become busy with a large batch, and each then takes as much of the processors as a lease loop. */
+    private static final int CONNECTIONS_PER_LOOP = 500;
+
+    private static final int LEASE_CALLS_PER_LOOP = 100;
 
     /** A voter's lease loops also compete with its controller, which is busiest after a failover, when every answer is needed. */
     private static final int BROKERS_PER_LEASE_LOOP = 50;
@@ -104,7 +108,7 @@ public final class EventLoops implements AutoCloseable {
     /** The loops that all members of this JVM share. */
     public static synchronized EventLoops shared() {
         if (shared == null || !shared.isWhole()) {
-            shared = new Group(SHARED_THREADS, "muster-io-", "muster-lease-io-", CONNECTIONS_PER_LOOP);
+            shared = new Group(SHARED_THREADS, "muster-io-", "muster-lease-io-", LEASE_CALLS_PER_LOOP);
         }
         return new EventLoops(shared);
     }
