@@ -66,7 +66,7 @@ import org.jspecify.annotations.Nullable;
  * a workload that overrides {@code unhealthyReason} each add threads.
  *
  * <p>On a busy host, the scheduler can stop an application's thread for seconds while it holds a lock. This thread shares locks with the
- * application: those of hand-overs, ready sets, callback queues, the logger and the meters. So heartbeats may wait, but the threads for lease
+ * application: those of hand-overs, ready sets, callback queues, returns, the logger and the meters. So heartbeats may wait, but the threads for lease
  * renewals take none of these locks, and the lease and its clock are lock-free.
  */
 public final class Agent implements AutoCloseable {
@@ -75,8 +75,6 @@ public final class Agent implements AutoCloseable {
     /** How long inputs are processed before the core sends, nanoseconds: a flood of inputs must not delay a heartbeat. */
     private static final long TURN_NS = 10_000_000L;
 
-    /** The same after a wait for the slot. In a busy JVM, the thread hardly runs within {@link #TURN_NS}, and would queue again for each input. */
-    private static final long QUEUED_TURN_NS = 20 * TURN_NS;
     /** The longest sleep, so that a hanging health check and an expired compute slot are noticed; nanoseconds. */
     private static final long LONGEST_SLEEP_NS = 1_000_000_000L;
     /** Time for a step that waits for nobody; nanoseconds. */
@@ -329,7 +327,9 @@ public final class Agent implements AutoCloseable {
         timer.turnBegins();
         CLOCK.logSuspensions();
         long beganNs = System.nanoTime();
-        long lengthNs = inbox.hasQueued() ? QUEUED_TURN_NS : TURN_NS;
+        // In a busy JVM the thread hardly runs within a short turn, and would queue again for each input.
+        long lengthNs =
+                inbox.hasQueued() ? TimeUnit.MILLISECONDS.toNanos(settings.heartbeatIntervalMs()) * 2 / 5 : TURN_NS;
         input = input == null ? inbox.poll() : input; // what has arrived during the wait
         while (input != null) {
             input.to(core, CLOCK.getAsLong());

@@ -47,7 +47,7 @@ final class Inbox implements SessionClient.Events, FeedListener {
     private final Queue<Input> session = new ConcurrentLinkedQueue<>();
     private final Queue<Input> urgent = new ConcurrentLinkedQueue<>();
     private final Queue<Input> others = new ConcurrentLinkedQueue<>();
-    /** The returns that wait, by the id of their call. Unless it is empty, {@link #others} has one input for them all. Guarded by itself. */
+    /** The returns that wait, by the id of their call. One input of {@link #others} stands for them all. Guarded by itself. */
     private final SequencedMap<Long, Input> returns = new LinkedHashMap<>();
     /** Has a permit if an input was added or the slot was granted since the reader last looked. */
     private final Semaphore news = new Semaphore(0);
@@ -244,11 +244,13 @@ final class Inbox implements SessionClient.Events, FeedListener {
         if (callback.kind() == CallbackKind.RELEASE || callback.kind() == CallbackKind.BEFORE_RELEASE) {
             addUrgent(returned);
         } else {
+            boolean isFirst;
             synchronized (returns) {
-                if (returns.isEmpty()) {
-                    add(this::takeReturns);
-                }
+                isFirst = returns.isEmpty();
                 returns.put(callback.id(), returned);
+            }
+            if (isFirst) {
+                add(this::takeReturns); // outside the lock: the woken reader often preempts this thread
             }
         }
     }
