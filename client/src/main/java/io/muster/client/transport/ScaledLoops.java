@@ -15,7 +15,8 @@ import java.util.stream.Stream;
  * such a share can serve. More loops would each wake for fewer messages. Thread-safe.
  */
 public final class ScaledLoops {
-    private static final int LOOPS_MAX = 16;
+    /** With more lease loops, the sessions of a thousand brokers get too small a share of a saturated controller. */
+    private static final int LOOPS_MAX = 6;
 
     /** One of the loops. */
     public record Loop(EventLoop events, AtomicInteger connections) {
