@@ -25,7 +25,7 @@ final class JavaCalls {
         String resource = cluster.names.get(0);
         for (Method method : declared(MusterAdmin.class)) {
             if (method.getName().matches("(list|describe|explain|read|canStop).*")) {
-                Object[] arguments = arguments(method, cluster, 0);
+                Object[] arguments = arguments(method, cluster, method.getName().matches("canStop|.*Broker") ? 1 : 0);
                 timings.read(
                         title(method),
                         () -> Answers.await((CompletionStage<?>) method.invoke(cluster.admin(), arguments)));
