@@ -147,13 +147,15 @@ public final class EntryReports {
 
     private List<Change> differences(Broker self) {
         List<Change> found = new ArrayList<>();
-        self.entries().forEach((name, id) -> {
+        // Not forEach: the persistent map would first copy itself into a set of entries.
+        for (String name : self.entries().keySet()) {
             Current own = current.get(name);
             if (own == null || !isRecorded(own, self.entries())) {
+                long id = Objects.requireNonNull(self.entries().get(name));
                 found.add(
                         new Change(EntryRef.newBuilder().setName(name).setId(id).build(), false));
             }
-        });
+        }
         for (Current own : current.values()) {
             if (!own.isClosed && !isRecorded(own, self.entries()) && self.isUnfenced()) {
                 found.add(new Change(own.entry.ref(), true));

@@ -1,5 +1,6 @@
 package io.muster.metadata.image.broker;
 
+import com.google.common.collect.ImmutableMap;
 import io.muster.log.v1.BrokerRecord;
 import io.muster.log.v1.BrokerState;
 import io.muster.log.v1.BrokerStateRecord;
@@ -73,7 +74,7 @@ public record Broker(
         Absence absence,
         Inventory inventory) {
     public Broker {
-        configuredTags = Map.copyOf(configuredTags);
+        configuredTags = ImmutableMap.copyOf(configuredTags); // Map.copyOf is slow for many similar keys
         entries = shared(entries);
         entryOffsets = shared(entryOffsets);
         endpoints = Map.copyOf(endpoints);

@@ -1,5 +1,6 @@
 package io.muster.metadata.image.broker;
 
+import com.google.common.collect.ImmutableSet;
 import io.muster.log.v1.BrokerWorkload;
 import java.util.Set;
 import java.util.TreeSet;
@@ -24,7 +25,7 @@ public record HandledResources(Kind kind, Set<String> names) {
     }
 
     public HandledResources {
-        names = Set.copyOf(names);
+        names = ImmutableSet.copyOf(names); // Set.copyOf is slow for many similar names
     }
 
     public static HandledResources only(Set<String> names) {
