@@ -9,6 +9,7 @@ import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
 import io.grpc.MethodDescriptor;
 import io.muster.client.transport.Channels;
+import io.muster.config.ports.FreePorts;
 import io.muster.net.HostLookup;
 import io.muster.net.HostPort;
 import io.muster.node.rpc.NodeService;
@@ -22,6 +23,7 @@ import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -48,8 +50,10 @@ class LeaderWatchTest {
 
     @BeforeEach
     void open() throws IOException {
-        listener = listen(LEADER, 0);
-        raft = new ServerSocket(0, MANY, InetAddress.getByName("127.0.0.1"));
+        // An ephemeral port can go to another test's connection between a close and the next listener.
+        FreePorts ports = new FreePorts(new Random());
+        listener = listen(LEADER, ports.next());
+        raft = new ServerSocket(ports.next(), MANY, InetAddress.getByName("127.0.0.1"));
         quorum.raftPort = raft.getLocalPort();
         quorum.listenerPort = listener.port();
         watch = new LeaderWatch(Channels.plain(), SELF, CLUSTER, quorum);
