@@ -81,6 +81,9 @@ final class PeerCluster implements AutoCloseable {
         List<String> arguments = new ArrayList<>(List.of(
                 peer.mainClass, Integer.toString(node), launcher.directory().toString()));
         arguments.addAll(addresses);
+        if (peer == Peer.PEKKO) {
+            arguments.addFirst("--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED"); // for Agrona
+        }
         try {
             List<String> command = jvm.command(arguments.toArray(String[]::new));
             processes.add(new PeerProcess(node, new LineProcess(command, launcher.log(processes.size() + 1))));
