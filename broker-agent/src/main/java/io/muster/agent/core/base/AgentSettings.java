@@ -1,5 +1,6 @@
 package io.muster.agent.core.base;
 
+import com.google.common.collect.ImmutableMap;
 import io.muster.client.locate.VoterView;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
@@ -96,8 +97,8 @@ public record AgentSettings(
         String version) {
     /** @throws MusterException INVALID_ARGUMENT if a value is missing or makes no sense */
     public AgentSettings {
-        declared = Map.copyOf(declared);
-        tags = Map.copyOf(tags);
+        declared = ImmutableMap.copyOf(declared); // Map.copyOf is slow for many similar keys
+        tags = ImmutableMap.copyOf(tags);
         endpoints = Map.copyOf(endpoints);
 
         diedLeading = List.copyOf(diedLeading);

@@ -1,5 +1,6 @@
 package io.muster.controller.decide.resource;
 
+import com.google.common.collect.ImmutableSet;
 import io.muster.controller.decide.Command;
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
@@ -21,7 +22,7 @@ public record DeleteUnusedNames(Set<Name> names) implements Command<Boolean> {
     }
 
     public DeleteUnusedNames {
-        names = Set.copyOf(names);
+        names = ImmutableSet.copyOf(names); // Set.copyOf is slow for many similar names
     }
 
     @Override
