@@ -81,9 +81,7 @@ final class PeerCluster implements AutoCloseable {
         List<String> arguments = new ArrayList<>(List.of(
                 peer.mainClass, Integer.toString(node), launcher.directory().toString()));
         arguments.addAll(addresses);
-        if (peer == Peer.PEKKO) {
-            arguments.addFirst("--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED"); // for Agrona
-        }
+        arguments.addAll(0, peer.jvmFlags);
         try {
             List<String> command = jvm.command(arguments.toArray(String[]::new));
             processes.add(new PeerProcess(node, new LineProcess(command, launcher.log(processes.size() + 1))));
