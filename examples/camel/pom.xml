@@ -13,7 +13,7 @@
 
   <properties>
     <java.version>25</java.version>
-    <muster.version>0.7.0-SNAPSHOT</muster.version>
+    <muster.version>0.7.0</muster.version>
     <!-- the latest of each that resolves -->
     <camel.version>4.22.3</camel.version>
     <camel-master.version>4.18.0</camel-master.version>
