@@ -40,14 +40,22 @@ final class BalancePace {
     /** After this time a ramp no longer limits anything. */
     static final long RAMP_NS = 12 * SECOND_NS;
 
-    /** A step of a ramp ends early if the broker starts half of its partitions in this time, from the round on. */
+    /** A step of a ramp ends early if the broker starts half of its partitions in this time, from their grant on. */
     static final long QUICK_STEP_NS = 100_000_000;
 
     /** A returned broker is still catching up while its replicas enter their ready sets at shorter intervals, for {@link #LONGEST_PAUSE_NS} at most. */
     static final long CATCHING_UP_NS = SECOND_NS / 2;
 
-    /** @param leaders the broker has made the step when it serves so many */
-    private record Step(long beganNs, int leaders) {}
+    /**
+     * The releases and commits before a grant say nothing about the broker, so they have the whole second of the step.
+     *
+     * @param leaders the broker has made the step when it serves so many before {@code dueNs}
+     */
+    private record Step(int leaders, boolean isGranted, long dueNs) {
+        Step follow(int granted, long nowNs) {
+            return isGranted || granted < leaders ? this : new Step(leaders, true, nowNs + QUICK_STEP_NS);
+        }
+    }
 
     private final IntUnaryOperator settledLeaders;
     private final LongFunction<Map<Integer, Long>> strainNs;
@@ -101,6 +109,8 @@ final class BalancePace {
                 }
             }
         }
+        steps.replaceAll(
+                (broker, step) -> step.follow(applied.after().work(broker).leaders(), nowNs));
         if (!returnedNs.isEmpty()) {
             delta.partitions().forEach(change -> followCatchingUp(change.before(), change.after(), nowNs));
         }
@@ -128,14 +138,14 @@ final class BalancePace {
             Long beginsNs = rampNs.get(broker);
             if (beginsNs != null && nowNs >= beginsNs) {
                 int leaders = image.work(broker).leaders() + limit(nowNs - beginsNs, false) / 2;
-                steps.putIfAbsent(broker, new Step(nowNs, leaders));
+                steps.putIfAbsent(broker, new Step(leaders, false, nowNs + SECOND_NS));
             }
         }
     }
 
     /** Doubles the limit of each broker that has made its step quickly. Returns true if there is one. */
     boolean endQuickSteps(long nowNs) {
-        steps.values().removeIf(step -> nowNs - step.beganNs() >= QUICK_STEP_NS);
+        steps.values().removeIf(step -> nowNs >= step.dueNs());
         List<Integer> quick = steps.entrySet().stream()
                 .filter(step -> settledLeaders.applyAsInt(step.getKey())
                         >= step.getValue().leaders())

@@ -23,6 +23,8 @@ class ReturnRampTest {
     private final Deque<Integer> granted = new ArrayDeque<>();
 
     private boolean fails;
+    private int releaseMs = 10;
+    private int elapsedMs;
 
     @AfterEach
     void close() {
@@ -31,6 +33,13 @@ class ReturnRampTest {
 
     @Test
     void aQuickApplicationSetsThePace() {
+        assertThat(leadersAfterJoin(0)).isEqualTo(200);
+    }
+
+    @Test
+    void theTimeBeforeAGrantDoesNotCountAgainstAQuickApplication() {
+        releaseMs = 150;
+
         assertThat(leadersAfterJoin(0)).isEqualTo(200);
     }
 
@@ -63,6 +72,7 @@ class ReturnRampTest {
         rig.pass(BalancePace.RAMP_NS / 1_000_000, () -> beat(full, leaders(2)));
         Rig.Client joined = rig.client(3);
         rig.pass(2500, () -> {
+            elapsedMs += 10;
             beat(full, leaders(2));
             granted.add(leaders(3));
             beat(joined, granted.size() > leadMs / 10 ? granted.remove() : 0);
@@ -83,9 +93,11 @@ class ReturnRampTest {
                 .getPaceBuilder()
                 .setLeadWindow(100)
                 .setSettledLeaders(settled);
-        image.work(broker.id)
-                .releasing()
-                .forEachRemaining((int slot) -> heartbeat.addReleased(ReportReleased.of(image.partitionAt(slot))));
+        if (elapsedMs % releaseMs == 0) {
+            image.work(broker.id)
+                    .releasing()
+                    .forEachRemaining((int slot) -> heartbeat.addReleased(ReportReleased.of(image.partitionAt(slot))));
+        }
         image.work(broker.id).iterator().forEachRemaining((int slot) -> {
             PartitionState state = image.partitionAt(slot);
             if (!state.isReady(broker.id)) {
