@@ -95,7 +95,8 @@ final class BalanceRound implements ClusterPlan.Proposals {
 
     /** Returns false if the batch is full, so that there may be more to do. */
     boolean run() {
-        for (int unseen = transitions.handOvers().unseen(); unseen > 0; unseen--) {
+        int unseen = transitions.handOvers().unseen();
+        for (int i = 0; i < unseen; i++) {
             budget.take();
         }
         continueMoves();
@@ -112,7 +113,8 @@ final class BalanceRound implements ClusterPlan.Proposals {
             }
         }
         budget.planFor(MovePriority.BALANCE);
-        if (!budget.hasRoom() && transitions.handOvers().unseen() > 0) {
+        // Brokers report during a round, so those that held the budget may have ended by now.
+        if (!budget.hasRoom() && (unseen > 0 || transitions.handOvers().unseen() > 0)) {
             transitions.evidence().owners().awaitBudget();
         }
         return !transitions.isFull();
