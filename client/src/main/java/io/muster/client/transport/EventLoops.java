@@ -38,6 +38,10 @@ public final class EventLoops implements AutoCloseable {
     /** The flow control window of a connection for leases. No other client has this one, so a voter recognizes the connection by it. */
     public static final int LEASE_WINDOW_BYTES = 65_537;
 
+    static {
+        ShadedLogs.setDefault();
+    }
+
     private static final boolean EPOLL = NativeTransport.isAvailable();
     private static final int SHARED_THREADS = 2;
 
