@@ -11,6 +11,7 @@ import io.muster.config.BrokerKeys;
 import io.muster.config.Settings;
 import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.OwnershipMode;
+import io.muster.log.v1.StateKind;
 import io.muster.rpc.v1.CheckpointResults;
 import io.muster.rpc.v1.LeasePromise;
 import io.muster.rpc.v1.SessionDown;
@@ -78,6 +79,25 @@ class AgentQuorumEndTest {
         rig.finishCalls();
 
         rig.pass(20_000);
+        rig.renewAfterReconnect();
+        rig.passWithLease(100);
+        storeSaves();
+
+        assertThat(saved).isCompleted();
+        assertThat(rig.finishCalls()).containsExactly(CallbackKind.LEAD);
+        assertThat(rig.owned().checkpoint()).hasValue(new byte[] {7});
+    }
+
+    @Test
+    void theSaveOfAFailedLeadIsKeptThroughALongOutage() {
+        rig.active().apply(rig.log.create("orders", StateKind.STATE_NONE, 1, ME, ME));
+        rig.returnAll();
+        rig.returns(rig.call(), new IllegalStateException("the database is down"));
+        Ownership ownership = rig.owned();
+        var saved = ownership.saveCheckpoint(new byte[] {7});
+        voterExits();
+        rig.pass(20_000);
+
         rig.renewAfterReconnect();
         rig.passWithLease(100);
         storeSaves();
