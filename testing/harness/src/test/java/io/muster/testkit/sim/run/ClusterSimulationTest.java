@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * -Dmuster.simulation.seeds}.
  */
 class ClusterSimulationTest {
-    private static final int LAST_GATE_SEED = 10;
+    private static final int LAST_GATE_SEED = 12;
     private static final int LAST_FURTHER_SEED = 150;
     private static final int LAST_SEED = 300;
     private static final long FIRST_FURTHER_SEED = Long.getLong("muster.simulation.first", LAST_GATE_SEED + 1);
