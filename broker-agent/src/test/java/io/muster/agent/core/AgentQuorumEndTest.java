@@ -17,7 +17,10 @@ import io.muster.rpc.v1.LeasePromise;
 import io.muster.rpc.v1.SessionDown;
 import io.muster.rpc.v1.VoterSet;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A broker whose lease depends on an exiting voter releases and saves its partitions, and resumes by itself. */
 class AgentQuorumEndTest {
@@ -78,26 +81,24 @@ class AgentQuorumEndTest {
         var saved = ownership.saveCheckpoint(new byte[] {7});
         rig.finishCalls();
 
-        rig.pass(20_000);
-        rig.renewAfterReconnect();
-        rig.passWithLease(100);
-        storeSaves();
-
-        assertThat(saved).isCompleted();
-        assertThat(rig.finishCalls()).containsExactly(CallbackKind.LEAD);
-        assertThat(rig.owned().checkpoint()).hasValue(new byte[] {7});
+        assertSurvivesALongOutage(saved);
     }
 
-    @Test
-    void theSaveOfAFailedLeadIsKeptThroughALongOutage() {
+    @ParameterizedTest
+    @EnumSource(names = {"LEASED", "TOKEN_FENCED"})
+    void theSaveOfAFailedLeadIsKeptThroughALongOutage(OwnershipMode mode) {
+        rig.log.ownership = mode;
         rig.active().apply(rig.log.create("orders", StateKind.STATE_NONE, 1, ME, ME));
         rig.returnAll();
         rig.returns(rig.call(), new IllegalStateException("the database is down"));
-        Ownership ownership = rig.owned();
-        var saved = ownership.saveCheckpoint(new byte[] {7});
+        var saved = rig.owned().saveCheckpoint(new byte[] {7});
         voterExits();
-        rig.pass(20_000);
 
+        assertSurvivesALongOutage(saved);
+    }
+
+    private void assertSurvivesALongOutage(CompletionStage<Void> saved) {
+        rig.pass(20_000);
         rig.renewAfterReconnect();
         rig.passWithLease(100);
         storeSaves();
